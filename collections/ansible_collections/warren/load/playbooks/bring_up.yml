@@ -217,6 +217,13 @@
             name: warren.load.containerd
             rolespec_validate: false
 
+        - name: Try a container without Warren
+          ansible.builtin.import_role:
+            name: warren.load.load
+            tasks_from: run/try_container
+            rolespec_validate: false
+          when: bring_up_cluster['_network'].in_inventory
+
         - name: Run the worker
           ansible.builtin.import_role:
             name: warren.load.worker

@@ -6,7 +6,10 @@ minor_changes:
   - The scorecard has rows for replica counts and for leaks, and each row shows what it measured. The labels are new; row ids and JUnit names are unchanged.
   - A step that needs running containers is skipped if an earlier step gave up on them. ``warren_load_give_up=false`` runs it anyway.
   - A comparison names a function only if its extra time can account for the loss.
+  - The scorecard's new part ``worker`` tests the build's own worker, and measures its memory, if the machine can run containers.
 breaking_changes:
+  - A scorecard fails if the build's worker does not start, stop or report containers. ``warren_load_worker_kind=hollow`` leaves that part out.
+  - The step ``kill_containers`` fails if Warren lists a crash as ``complete``, or an exit with code 0 as ``failed``.
   - A scorecard fails if a manager leaks goroutines or open files.
   - A replica that gets no record for 60 s fails a run even on a busy host, where the run was ``invalid``.
   - A run fails if Warren refuses a canary's call, if a resized service does not read back as written, or if a container lacks its service's resources or restart policy.

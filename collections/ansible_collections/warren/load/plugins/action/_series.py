@@ -172,6 +172,8 @@ class ActionModule(ControllerAction):
             program = request.Program("warren_load_binary", cluster["binary"], cluster["binary_sha256"])
             program.files(Path(cluster["programs_dir"]))
         plan = parts.Planner(*lookup_context).plan(only_part)
+        if cluster["resume"]:
+            plan = parts.as_begun(plan, Series.find(Path(cluster["results_dir"]), "qualify", cluster["resume"]).order())
         part_vars = {part.name: part.variables for part in plan.parts}
         identity = inputs("qualify", "warren.load.qualify", *lookup_context) | {PARTS: list(part_vars)}
         series, children = _series("qualify", cluster, None, identity), self._children(cluster, task_vars)
@@ -187,8 +189,12 @@ class ActionModule(ControllerAction):
         if self._task.check_mode:
             return {"changed": False, "green": True}
 
+        side_by_side = [] if why_in_turn else overlapping
+        # A real worker's hosts are namespaces already, and cleanup.yml finds them in the sandbox's usual folder.
         isolations = {
-            name: part_namespaces.isolation(cluster, series.folder, name) for name in overlapping if not why_in_turn
+            name: part_namespaces.isolation(cluster, series.folder, name)
+            for name in side_by_side
+            if name != parts.WORKER
         }
         for name, isolation in isolations.items():
             part_vars[name] = {**part_vars[name], "warren_load_cluster": isolation.cluster}
@@ -207,7 +213,7 @@ class ActionModule(ControllerAction):
                 display.say,
                 judge=judge,
                 verify=_verifier(children, SCENARIO, part_vars.__getitem__),
-                limit=parts.MAX_AT_ONCE if isolations else 1,
+                limit=parts.MAX_AT_ONCE if side_by_side else 1,
                 alone=parts.ALONE,
             ).run()
         with reporting_damaged_results(series.folder):

@@ -113,6 +113,7 @@ SILENT_STAGES = (
     "survey",
     "replace",
     "create_sandbox_hosts",
+    "try_container",
     "remove_sandbox_hosts",
     "begin",
     "prepare_generator",

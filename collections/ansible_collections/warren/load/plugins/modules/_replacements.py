@@ -54,6 +54,7 @@ measurements:
     - Of the C(killed) containers, C(unreplaced) had no running replacement in the end, and Warren listed
       C(still_running) as alive. C(missing) describes the unreplaced ones.
     - C(terminated) is the id of the container that exited after SIGTERM, or null.
+    - C(ends) has the first ended C(state) that Warren listed for each container, if a poll saw it.
   returned: always
   type: dict
   sample: {killed: 3, unreplaced: 0, still_running: 0, time: {value: 16.2, unit: s, low: 15.9, high: 16.2, n: null}}

@@ -53,6 +53,10 @@ options:
       - With O(pull), this is the timeout of the pull.
     type: float
     default: 0
+  _try:
+    description: Private to the collection. Pull this image, and start and remove one container of it.
+    type: str
+    version_added: 0.9.0
   _strays:
     description: >-
       Private to the collection. Also remove the stopped containers of its C(images), except those in C(before).

@@ -15,7 +15,18 @@ import time
 import typing as t
 from collections import Counter, defaultdict
 
-from .errors import FROM_HANDLER, REFUSAL, NotFound, NotLeader, WarrenError, facts_of, having, is_transient, text_of
+from .errors import (
+    FROM_HANDLER,
+    REFUSAL,
+    NotFound,
+    NotLeader,
+    WarrenError,
+    facts_of,
+    having,
+    is_transient,
+    text_of,
+    without_ids,
+)
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping
@@ -64,9 +75,9 @@ class CallTimes:
             self.add_failure(method, error)
 
     def add_failure(self, method: str, error: WarrenError) -> None:
-        _count_message(self._failed[method], text_of(error), 1)
+        _count_message(self._failed[method], without_ids(text_of(error)), 1)
         if not is_transient(error):
-            _count_message(self._refused[method], str(error), 1)
+            _count_message(self._refused[method], str(without_ids(str(error))), 1)
 
     def add_many(self, method: str, times: Iterable[float], errors: Mapping[str, int], *, judged: bool = True) -> None:
         """Record a batch of calls that were timed elsewhere.

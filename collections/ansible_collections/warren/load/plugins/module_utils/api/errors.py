@@ -20,7 +20,7 @@ import re
 import typing as t
 import urllib.parse
 
-from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils import failure_reasons, untrusted
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -342,6 +342,11 @@ class ErrorText(str):
 
 def facts_of(text: str) -> frozenset[str]:
     return text.facts if isinstance(text, ErrorText) else frozenset()
+
+
+def without_ids(text: str) -> ErrorText:
+    """Return the text with a placeholder for each id, so that the errors of different services count as one kind."""
+    return ErrorText(failure_reasons.ID.sub("<id>", text), facts_of(text))
 
 
 def having(fact: str, errors: Mapping[str, int]) -> dict[str, int]:

@@ -35,7 +35,14 @@ def differences(record: object, written: Mapping[str, t.Any], prefix: str = "") 
         elif isinstance(value, dict):
             yield from differences(returned, value, f"{prefix}{name}.")
         elif _comparable(name, returned) != _comparable(name, value):
-            yield Difference(prefix + name, repr(returned), repr(value))
+            yield Difference(prefix + name, _shown(record, name, returned), _shown(record, name, value))
+
+
+def _shown(record: t.Any, name: str, value: t.Any) -> str:
+    """Return a field's value as text, and that of an enum by its name."""
+    field = record.DESCRIPTOR.fields_by_name.get(name) if hasattr(record, "DESCRIPTOR") else None
+    member = field.enum_type.values_by_number.get(value) if field and field.enum_type else None
+    return member.name if member else repr(value)
 
 
 def fields_of(record: t.Any, names: Iterable[str]) -> Fields:

@@ -46,6 +46,8 @@ class WrongReply(t.NamedTuple):
             result = f"returned {describe(self.contradiction.differences)}"
         else:
             result = "still found it" if self.contradiction.write.kind == DELETE else "did not find it"
+        if self.method == self.last_write:
+            return f"{self.method} of {self.service.name} {result}"
         return f"After {self.last_write} of {self.service.name}, {self.method} {result}"
 
     def event(self) -> WrongReplyEvent:
@@ -122,7 +124,11 @@ class Readings:
 
 
 def typical(replies: t.Sequence[WrongReply]) -> list[WrongReply]:
-    """Return the first reply with each mistake, the most frequent mistake first."""
+    """Return the first reply with each mistake, the most frequent mistake first.
+
+    Only the first wrong reply about a service counts, because after it nothing says what the service should be.
+    """
+    replies = list({reply.service.name: reply for reply in reversed(replies)}.values())[::-1]
 
     def mistake(reply: WrongReply) -> object:
         fields = [difference.field.partition(".")[0] for difference in reply.contradiction.differences]

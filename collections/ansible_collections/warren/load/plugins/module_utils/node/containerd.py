@@ -25,6 +25,8 @@ from ansible_collections.warren.load.plugins.module_utils.node import containers
 # The sockets of Warren's embedded containerd and of the system's containerd.
 SOCKETS = ("/run/warren-containerd/containerd.sock", "/run/containerd/containerd.sock")
 NAMESPACE = "warren"
+SNAPSHOTTER = "overlayfs"  # the default of the client library that Warren uses
+TRIAL_ID = "warren-load-trial"
 CTR_TIMEOUT = 30.0  # timeout in seconds for one ctr call; a call can take over 10 s on an emulated host
 # Timeout in seconds for one ctr call during teardown, when containerd is slow because it queries every shim.
 TEARDOWN_TIMEOUT = 180.0
@@ -191,6 +193,14 @@ def pull(address: str, image: str, timeout: float) -> None:
     if "--skip-metadata" in run_ctr(address, "images", "pull", "--help"):
         options += ["--local", "--skip-metadata"]
     run_ctr(address, "images", "pull", *options, image, timeout=timeout)
+
+
+def try_container(address: str, image: str) -> None:
+    """Start a container from a pulled image as Warren does, and remove it. Raises ContainerdError."""
+    try:
+        run_ctr(address, "run", "--detach", "--null-io", "--snapshotter", SNAPSHOTTER, image, TRIAL_ID)
+    finally:
+        remove(address, [TRIAL_ID])
 
 
 def wait_for_removal(address: str, ids: Iterable[str], stall_timeout: float) -> dict[str, str]:

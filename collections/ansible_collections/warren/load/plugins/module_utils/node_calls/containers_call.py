@@ -28,6 +28,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "known": {"type": "list", "elements": "str"},
     "orphans": {"type": "bool", "default": False},
     "patience": {"type": "float", "default": 0.0},
+    "_try": {"type": "str"},
     "_strays": {"type": "dict"},
     "_sockets": {"type": "list", "elements": "str", "default": []},
 }
@@ -125,6 +126,8 @@ def _run_on(address: str, params: dict[str, t.Any], check_mode: bool) -> dict[st
         except containerd.ContainerdError as error:
             return {"changed": False, "doing": f"containerd does not answer ({error})", "silent": str(error)}
         return {"changed": False, "doing": containerd.describe_progress(progress), "_progress": [progress]}
+    if params.get("_try"):
+        return _try(address, params["_try"], params["patience"])
     image = params["pull"]
     try:
         if not image:
@@ -140,3 +143,13 @@ def _run_on(address: str, params: dict[str, t.Any], check_mode: bool) -> dict[st
         counts = {"running": shim_count, "stopped": 0, "left": shim_count, "orphans": {}, "orphans_left": 0}
         return {"changed": False, "silent": str(error), **counts}
     return {"changed": missing, "silent": ""}
+
+
+def _try(address: str, image: str, pull_timeout: float) -> dict[str, t.Any]:
+    try:
+        if containerd.missing_images(address, [image]):
+            containerd.pull(address, image, pull_timeout)
+        containerd.try_container(address, image)
+    except containerd.ContainerdError as error:
+        return {"failed": True, "msg": str(error)}
+    return {"changed": False}

@@ -131,6 +131,11 @@ CAUSES = (
         (ev.never_settled, ev.replies_were_wrong_from(*_READS_OF_THE_SCHEDULER)),
     ),
     Cause("missed replies", (PHASE,), (ev.replies_were_wrong_from("ListServices"),)),  # steps choose from that list
+    Cause(
+        "missed replies",
+        ("refusals", "rollout", PHASE),
+        (ev.replies_were_wrong_about("existence"), ev.replies_were_wrong_from("GetService")),
+    ),
     Cause("missed refusals", ("workers", *_NEED_WORKERS, "containers", PHASE), (ev.workers_were_refused,)),
     Cause("missed calls", ("reads",)),
     Cause("missed calls", _NEED_THE_API, (ev.calls_went_unanswered,)),

@@ -52,6 +52,7 @@ _DEEPEST = (
 _TOPICS = {
     **dict.fromkeys(("containers-replaced", "containers-noticed"), "replacement"),
     "containers-stopped": "stop",
+    "exit-states": "exit state",
     **dict.fromkeys(("update-finished", "update-available", "update-one-by-one"), "update"),
 }
 # The objectives whose limits are derived from the timers of v1.6.0.

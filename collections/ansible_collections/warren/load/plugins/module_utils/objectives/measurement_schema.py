@@ -604,6 +604,7 @@ MEASUREMENTS = Fields(
         "containers": _CONTAINERS,
         "invariants": _INVARIANTS,
         "agreement": _AGREEMENT,
+        "container_trial": Fields(dict.fromkeys(("passed", "error"), Leaf())),
         "manager_starts": Fields(dict.fromkeys(("attempts", "known_panics", "failed_joins"), Leaf("1"))),
         "start_crashes": Items(
             Fields(
@@ -621,7 +622,7 @@ MEASUREMENTS = Fields(
         ),
         "failed_starts": Fields(
             {
-                **dict.fromkeys(("expected", "started", "attempts"), Leaf("containers")),
+                **dict.fromkeys(("expected", "started", "attempts", "ran_anyway"), Leaf("containers")),
                 "is_cause": Leaf(),
                 "nodes": _COUNTS,
                 "reasons": Items(Fields({"text": Leaf(), "count": Leaf("1"), "processes": Items(Leaf())})),
@@ -656,6 +657,9 @@ MEASUREMENTS = Fields(
                 **dict.fromkeys(("killed", "unreplaced", "still_running"), Leaf("containers")),
                 "missing": Items(Fields(dict.fromkeys(("id", "is_global", "signal"), Leaf()))),
                 **dict.fromkeys(("terminated", "exit_code"), Leaf()),
+                "ends": Items(Fields(dict.fromkeys(("id", "signal", "state"), Leaf()))),
+                **dict.fromkeys(("reported", "misreported"), Leaf("containers")),
+                "example": Leaf(),
                 **dict.fromkeys(("time", "duration"), Leaf("s")),
                 "started": Leaf(),
             }

@@ -195,7 +195,7 @@ def explain_missing(
     ready = None if nodes is None else ready_workers(list(nodes))
     messages = []
     if lost:
-        messages.append(f"{pluralize(lost, 'acknowledged service')} cannot be found on the cluster any more.")
+        messages.append(f"ListServices did not return {pluralize(lost, 'acknowledged service')}.")
     if unscheduled:
         messages.append(_describe_unscheduled(unscheduled, ready, silent))
     unassigned = sum(not record.node_id for record in not_running)
@@ -229,7 +229,7 @@ def explain_missing(
 
 
 def _describe_unscheduled(count: int, ready: list[str] | None, idle_seconds: float) -> str:
-    subject = f"{pluralize(count, 'container')} without a record"
+    subject = f"{pluralize(count, 'container')} not created"
     if ready == []:
         return f"{subject}: no worker is ready."
     if idle_seconds > SCHEDULER_BUSY_SECONDS:

@@ -15,6 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import r
 from ansible_collections.warren.load.plugins.module_utils.checks.events import KILLED
 from ansible_collections.warren.load.plugins.module_utils.checks.side_effects import Baseline
 from ansible_collections.warren.load.plugins.module_utils.common.observing import (
+    ENDED,
     Observer,
     check_positive,
     check_run_id,
@@ -66,6 +67,8 @@ class Tracker:
             str, tuple[float, float]
         ] = {}  # by container, the polls between which it was replaced
         self._states: set[tuple[str, str, str]] = set()
+        self._seen_alive: set[str] = set()
+        self._first_end_states: dict[str, str] = {}
         self.still_running = len(killed)
         self.polled_at = self.changed_at = max(victim["at"] for victim in killed)
 
@@ -80,6 +83,23 @@ class Tracker:
             {"id": victim["id"], "is_global": victim["is_global"], "signal": victim["signal"]} for victim in victims
         ]
 
+    def ends(self) -> list[dict[str, str]]:
+        """Describe the containers whose first ended state a poll has seen."""
+        return [
+            {"id": victim["id"], "signal": victim["signal"], "state": self._first_end_states[victim["id"]]}
+            for victim in self._killed
+            if victim["id"] in self._first_end_states
+        ]
+
+    def _take_end(self, record: ContainerRecord) -> None:
+        """Note a victim's first ended state. A worker may overwrite that once Warren has retired the container."""
+        if record.desired_state == "running":
+            self._seen_alive.add(record.id)
+        if record.actual_state in ENDED and record.id in self._seen_alive:
+            self._first_end_states.setdefault(record.id, record.actual_state)
+        elif record.desired_state != "running":  # retired before its end was reported
+            self._seen_alive.discard(record.id)
+
     def take(self, records: Sequence[ContainerRecord], now: float) -> None:
         ids, services = ({victim[key] for victim in self._killed} for key in ("id", "service"))
         records = [record for record in records if record.service_id in services]
@@ -89,6 +109,9 @@ class Tracker:
                 self._replaced_between.setdefault(victim["id"], (self.polled_at, now))
             else:
                 self._replaced_between.pop(victim["id"], None)
+        for record in records:
+            if record.id in ids:
+                self._take_end(record)
         self.still_running = sum(record.id in ids and is_active(record) for record in records)
         states = {(record.id, record.desired_state, record.actual_state) for record in records}
         if states != self._states:
@@ -145,6 +168,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     return {
         "killed": total,
         "terminated": next((victim["id"] for victim in options.killed if victim["signal"] == SIGTERM), None),
+        "ends": tracker.ends(),
         "missing": tracker.missing(),
         "unreplaced": tracker.unreplaced,
         "still_running": tracker.still_running,

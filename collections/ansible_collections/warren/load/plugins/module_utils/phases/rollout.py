@@ -10,7 +10,12 @@ import time
 import typing as t
 from collections import Counter
 
-from ansible_collections.warren.load.plugins.module_utils.api.errors import OutcomeUnknown, Unimplemented, WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.errors import (
+    OutcomeUnknown,
+    Unimplemented,
+    WarrenError,
+    without_ids,
+)
 from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import unsupported_message
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
 from ansible_collections.warren.load.plugins.module_utils.checks.ledger import Ledger
@@ -144,7 +149,7 @@ class Rollout:
             "unconverged": len(targets) - len(converged),
             "unplaced_for": self._unplaced.seconds,
             "refused": len(self._refused),
-            "causes": most_frequent(Counter(map(str, self._refused.values()))),
+            "causes": most_frequent(Counter(str(without_ids(str(error))) for error in self._refused.values())),
             "request_time": summary(self._request_times, "ms"),
             "time": time_to_converge(targets, max(0.0, self._polled_at - self._origin)),
             **availability(targets),

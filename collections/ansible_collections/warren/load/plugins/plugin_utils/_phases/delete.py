@@ -29,6 +29,9 @@ class Delete(Phase):
     yields = (side_effects.KEY,)
     begins = (name, "started")
 
+    def needs_running(self, step: Step) -> bool:
+        return True
+
     def arguments(self, options: Options) -> Arguments:
         return {"seconds": WATCH_SECONDS / timing.speed_up(options)}
 

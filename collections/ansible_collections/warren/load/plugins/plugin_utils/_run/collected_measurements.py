@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import
 from ansible_collections.warren.load.plugins.plugin_utils.results import fleet_stats, histories, model, process_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Record
 
-from . import abort, builds, faults, fold, node_starts, run_notes
+from . import abort, builds, faults, fold, node_starts, run_notes, sandbox_hosts
 from .cleanup import retired_containers
 from .run import Run
 from .state import Result
@@ -172,7 +172,7 @@ class Outcome:
             profiles_dir=str(run.profiles_dir),
         )
         folded = fold.fold(run.scenario["steps"], self.records, run.failures, observations)
-        folded["measurements"] |= node_starts.measurements(run)
+        folded["measurements"] |= node_starts.measurements(run) | sandbox_hosts.measurements(run)
         return folded
 
     @overridable("load_measurements")

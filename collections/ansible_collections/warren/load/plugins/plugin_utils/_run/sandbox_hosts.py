@@ -22,6 +22,7 @@ from .stage_host import Host, StageError, require_success
 from .state import Result
 
 STARTING_PLAYBOOKS = ("run", "cluster-up")
+TRIAL_PULL_TIMEOUT = 60.0
 SERIES = ("ab", "repeat", "qualify")  # each of their runs is a playbook of its own
 
 
@@ -51,7 +52,37 @@ def create(run: Run, host: Host) -> Result:
             ) from error
     hosts = {"managers": settings["manager_hosts"], "workers": settings["worker_hosts"]}
     arguments = {**_identity(run), **hosts, "range": network["range"], "containers": True}
-    return {"changed": require_success(host.call("netns", arguments)).get("changed", False)}
+    result = host.call("netns", arguments)
+    if result.get("failed"):
+        run.state.container_trials[run.host] = str(result.get("msg"))
+    return {"changed": require_success(result).get("changed", False)}
+
+
+def needs_trial(run: Run) -> bool:
+    """Return whether the sandbox's hosts must run a container of its own image before they get a worker."""
+    settings = run.settings
+    has_own_image = Path(settings["image_archive"]) == _image(run)
+    return has_own_image and settings["pull_before"] and not (run.state.restores or run.check_mode)
+
+
+def try_container(run: Run, host: Host) -> None:
+    """Start a container without Warren, so that a worker's failure to do so cannot be the host's. Raises StageError."""
+    if not needs_trial(run):
+        return
+    result = host.call("containers", {"_try": run.settings["images"][0], "patience": TRIAL_PULL_TIMEOUT})
+    if result.get("failed"):
+        raise StageError(
+            f"This machine cannot start a container, even without Warren ({result.get('msg')}): use a VM or a "
+            "privileged container."
+        )
+    run.state.container_trials[run.host] = None
+
+
+def measurements(run: Run) -> Result:
+    """Return whether the sandbox's hosts ran a container without Warren, if that was tried."""
+    trials = list(run.state.container_trials.values())
+    error = next(filter(None, trials), None)
+    return {"container_trial": {"passed": error is None, "error": error}} if trials else {}
 
 
 def are_unused(run: Run) -> bool:

@@ -116,6 +116,7 @@ RUN_STAGES: dict[str, Callable[[Run, Host], Result | None]] = {
     "begin": check.begin,
     "replace": survey.replace,
     "create_sandbox_hosts": sandbox_hosts.create,
+    "try_container": sandbox_hosts.try_container,
     "count_starts": node_starts.count,
     "record_failed_start": node_starts.record_failure,
     "choose_workers": worker_hosts.choose,

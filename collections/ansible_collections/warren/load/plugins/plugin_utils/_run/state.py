@@ -267,6 +267,8 @@ class State:
         self.missing_workers = FileMapping[MissingWorker](self.folder / Lifetime.CHECK / "missing-workers")
         self.start_crashes = FileMapping[Crash](self.folder / Lifetime.CHECK / "start-crashes")  # by node
         self.failed_joins = FileMapping[bool](self.folder / Lifetime.CHECK / "failed-joins")  # by manager
+        # By host of a sandbox with real workers: why it cannot run a container, or None if it has run one.
+        self.container_trials = FileMapping[str | None](self.folder / Lifetime.CHECK / "container-trials")
         # The folders `inspected`, `fault_support`, `generators`, `watched` and `collected` have one entry per host.
         # Inspection results are kept for the whole playbook, because hosts may be inspected before a run starts.
         self.inspected = FileMapping[Result](self.folder / Lifetime.PLAYBOOK / "inspected")

@@ -15,9 +15,9 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     SCHEDULER_TICK,
 )
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import UNRESPONSIVE_KINDS
-from ansible_collections.warren.load.plugins.module_utils.phases.victims import SIGTERM
+from ansible_collections.warren.load.plugins.module_utils.phases.victims import SIGKILL, SIGTERM
 from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
-from ansible_collections.warren.load.plugins.plugin_utils.results.kill_steps import kills
+from ansible_collections.warren.load.plugins.plugin_utils.results.kill_steps import kills, misreported_ends
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     lookup,
     read,
@@ -97,7 +97,7 @@ def running(evidence: Evidence) -> Iterator[Finding]:
         return
     states = {name: count for name, count in evidence.counts("await.states").items() if name != "running"}
     if missing := evidence.count("await.unscheduled"):
-        states["without a record"] = missing
+        states["not created"] = missing
     duration = evidence.value("await.duration")
     after_text = f" after {number(duration)} s" if duration is not None else ""
     details, caveat, advice = list(map(str, evidence.rows("await.missing"))), "", ""
@@ -115,10 +115,11 @@ def running(evidence: Evidence) -> Iterator[Finding]:
             "The workers may still be pulling the image: -e warren_load_image_pull=before pulls it before the load."
         )
     because = " ".join(filter(None, (advice, *details, caveat)))
+    others = "the others" if sum(states.values()) == expected - at_end else "other records"
     yield Finding(
         "not-running",
         "problem",
-        f"{int(at_end)} of {int(expected)} containers ran{after_text}{format_counts(states, 'the others')}",
+        f"{int(at_end)} of {int(expected)} containers ran{after_text}{format_counts(states, others)}",
         because,
         objective="containers-running",
         details=details,
@@ -200,6 +201,16 @@ def _describe_unreplaced(step: Measurements) -> Iterator[str]:
             yield f"The container {victim['id']} belonged to a global service."
         elif victim["signal"] == SIGTERM and step.get("exit_code") == 0:
             yield f"The container {victim['id']} had exited with code 0."
+
+
+@about("containers")
+def misreported_exits(evidence: Evidence) -> Iterator[Finding]:
+    for key, step in kills(evidence.measurements).items():
+        if not (ends := misreported_ends(step)):
+            continue
+        causes = {SIGKILL: "got SIGKILL", SIGTERM: "exited with code 0"}
+        kinds = dict.fromkeys(f"a container that {causes[str(end['signal'])]} as `{end['state']}`" for end in ends)
+        yield Finding(f"misreported-{key}", "problem", f"Warren listed {', and '.join(kinds)}", objective="exit-states")
 
 
 @about("containers", role=NOTICE)

@@ -42,12 +42,17 @@ def unconverged(evidence: Evidence) -> Iterator[Finding]:
                 "warren_load_update_image."
             )
         updated_text = f", {step['updated']} of them new" if "images" in step else ""
+        services = f"{step['unconverged']} of {pluralize(int(require(step, 'services')), 'service')}"
+        outcome = (
+            f"{services} had not converged after {read(step, 'time')} s; {step['running']} replicas were available"
+            f"{updated_text}, and {step['desired']} were requested"
+        )
+        if step["refused"] == step["unconverged"]:
+            outcome = f"Warren refused to change {services}"
         yield Finding(
             f"unconverged-{key}",
             "problem",
-            f"In the step `{key}`, {step['unconverged']} of {pluralize(int(require(step, 'services')), 'service')} "
-            f"had not converged after {read(step, 'time')} s; {step['running']} replicas were available"
-            f"{updated_text}, and {step['desired']} were requested",
+            f"In the step `{key}`, {outcome}",
             because,
             objective="update-finished" if "images" in step else "scale-converged",
             step=key,

@@ -140,6 +140,7 @@ RULES: tuple[Callable[[Evidence], Iterator[Finding]], ...] = (
     container_rules.clocks,
     container_rules.containers_died,
     container_rules.unreplaced,
+    container_rules.misreported_exits,
     container_rules.untested_exit,
     leftover_rules.containers_left,
     container_rules.heartbeats,

@@ -63,12 +63,12 @@ def failed_starts(evidence: Evidence) -> Iterator[Finding]:
         attempts = evidence.format_count("failed_starts.attempts", "failed attempt")
         attempts_text = f", after {attempts}" if started >= expected else ""
         objective = "containers-running" if "containers-running" in evidence.missed else "containers-stable"
-        yield Finding(
-            HEADLINE,
-            "problem",
-            f"{started} of {pluralize(expected, 'container')} started{attempts_text}",
-            objective=objective,
-        )
+        headline = f"{started} of {pluralize(expected, 'container')} started{attempts_text}"
+        if ran_anyway := evidence.count("failed_starts.ran_anyway"):
+            headline = f"Warren listed {pluralize(ran_anyway, 'container')} as failed while containerd was running them"
+        elif evidence.get("container_trial.passed"):
+            headline += ", although the worker's containerd started one without Warren"
+        yield Finding(HEADLINE, "problem", headline, objective=objective)
     reasons = evidence.table("failed_starts.reasons")
     remedy = ""
     if evidence.get(f"defects.{DATA_FOLDER.id}.state") == SEEN:
@@ -82,7 +82,7 @@ def failed_starts(evidence: Evidence) -> Iterator[Finding]:
         times = "once" if row["count"] == 1 else f"{row['count']} times"
         severity, sentence = "problem" if evidence.missed else "warning", f"{lead_in} {times}: {row['text']}"
         yield Finding(REASON, severity, sentence, role=CAUSE if is_cause else "", advice=remedy if is_cause else "")
-    if is_cause and not reasons:
+    if is_cause and not (reasons or evidence.count("failed_starts.ran_anyway")):
         nodes = truncate_list(list(evidence.counts("failed_starts.nodes")), 2)
         failure_text = f"{evidence.format_count('failed_starts.attempts', 'attempt')} failed on {nodes}"
         why, advice, command = _where_to_look(next(iter(evidence.table("failed_starts.logs")), {}))

@@ -62,6 +62,9 @@ class Outcome(t.NamedTuple):
 def judge(series: Series, plan: Qualification) -> Outcome:
     in_plan_order = sorted(series.attempts, key=lambda attempt: series.position(attempt.side))
     parts = [read_part(series, attempt) for attempt in in_plan_order]
+    for part in [part for part in parts if part.host_error and not plan.only]:
+        parts.remove(part)
+        plan = plan.without(part.name, _as_clause(t.cast(str, part.host_error)))
     rows = scores(plan, parts)
     problems = [*merged(parts), *_gaps(plan, parts, rows)]
     problems = with_one_command(sorted(problems, key=lambda problem: _WORST_FIRST.index(problem.verdict)))
@@ -71,6 +74,10 @@ def judge(series: Series, plan: Qualification) -> Outcome:
     defects = shown_defects(rows, parts)
     reason = " ".join(_reason(verdict, plan, parts, rows, problems))
     return Outcome(parts, rows, problems, verdict, green, defects, reason)
+
+
+def _as_clause(sentence: str) -> str:
+    return sentence[:1].lower() + sentence[1:].rstrip(".")
 
 
 def read_part(series: Series, attempt: Attempt) -> PartResult:
@@ -103,6 +110,8 @@ def read_part(series: Series, attempt: Attempt) -> PartResult:
 
 def outcome_text(part: PartResult) -> str:
     """Return a part's verdict, with the known defects that it saw."""
+    if part.host_error:
+        return NOT_TESTED
     defects = part.run.defects if part.run else []
     return f"{part.verdict}, with {pluralize(len(defects), 'known defect')}" if defects and part.green else part.verdict
 
@@ -159,4 +168,6 @@ def untested_ids(plan: Qualification, parts: Sequence[PartResult]) -> list[str]:
     outage_hid_it = (
         MANAGER_OUTAGE.id in plan.fixed and MANAGER_OUTAGE.id not in plan.untested_ids and outage_too_short(parts)
     )
-    return [*plan.untested_ids, MANAGER_OUTAGE.id] if outage_hid_it else plan.untested_ids
+    judged = {row.get("defect") for part in parts for row in part.judgements if row["verdict"] in ("pass", "fail")}
+    untested = [name for name in plan.untested_ids if name not in judged]
+    return [*untested, MANAGER_OUTAGE.id] if outage_hid_it else untested

@@ -28,7 +28,7 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils.series.children import Children
     from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
-MIN_FREE_MB = 2000  # for four playbooks with their clusters
+MIN_FREE_MB = 2000  # for five playbooks with their clusters
 
 
 def obstacle(cluster: Settings, children: Children) -> str:

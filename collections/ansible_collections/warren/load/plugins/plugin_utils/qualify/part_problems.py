@@ -13,6 +13,8 @@ from ansible_collections.warren.load.plugins.plugin_utils._common import command
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import texts_at
 from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import RISKY, setting_of
 
+from .parts import SERVICES, WORKER
+
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
@@ -39,6 +41,11 @@ def merged(parts: Sequence[PartResult]) -> Iterator[Problem]:
         if others:
             names = all_of([other_name for _problem, other_name in others])
             also = f"The {'parts' if others[1:] else 'part'} {names} failed in the same way."
+            yield of_part(dataclasses.replace(problem, effects=[*problem.effects, also]), name)
+        elif (
+            name == WORKER and problem.verdict == "fail" and any(part.name == SERVICES and part.green for part in parts)
+        ):
+            also = f"The part {SERVICES} passed with the same build's managers and hollow workers."
             yield of_part(dataclasses.replace(problem, effects=[*problem.effects, also]), name)
         else:
             yield of_part(problem, name)

@@ -26,7 +26,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import Plan
 from ansible_collections.warren.load.plugins.plugin_utils.series.display import PART_WIDTH
-from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss, unused
+from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss, sandbox_network, unused
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import truncated_text
@@ -42,20 +42,31 @@ if t.TYPE_CHECKING:
 
 LOAD = "load"
 SERVICES = "services"
+WORKER = "worker"
 WORKER_LOSS = "worker-loss"
 LEADER_LOSS = "leader-loss"
 OUTAGE = "outage"
 RESTART = "restart"
 POWER_CUT = "power-cut"
-NAMES = (LOAD, SERVICES, WORKER_LOSS, LEADER_LOSS, OUTAGE, RESTART, POWER_CUT)
+NAMES = (LOAD, SERVICES, WORKER, WORKER_LOSS, LEADER_LOSS, OUTAGE, RESTART, POWER_CUT)
 FILES = Path(COLLECTION, "roles/load/files")
 KINDS = str(FILES / "qualify/kinds/small.yml")
 SMALL_LOAD: dict[str, object] = {"scale": "small", "services": 10, "replicas": 3, "services_file": KINDS}
+# One real worker, with the image that the sandbox builds.
+WORKER_LOAD: dict[str, object] = {
+    "scale": "small",
+    "services": 3,
+    "replicas": 3,
+    "managers": 1,
+    "workers": 1,
+    "worker_kind": "real",
+}
+NOT_FOR_THE_WORKER = ("services_file", "image", "image_archive", "image_pull", "repairs", "clock_factor")
 SANDBOX_WORKERS = 2
 SPREAD_WORKERS = 10  # with fewer, a scheduler that uses only some of them can look even
 QUORUM_MANAGERS = 3
 SET_UP_SECONDS = (15.0, 50.0)  # to start a cluster, write the reports and remove it
-MAX_AT_ONCE = 4  # parts side by side. They mostly wait for Warren's timers, so two CPUs are enough
+MAX_AT_ONCE = 5  # parts side by side. They mostly wait for Warren's timers, so two CPUs are enough
 # The parts that get the machine to themselves: the load is timed, an election is sensitive to a busy CPU, and the
 # writes before the restart use all of it.
 ALONE = (LOAD, LEADER_LOSS, RESTART)
@@ -92,6 +103,11 @@ class Qualification:
     only: str = ""
     """The part that the user chose, if any."""
 
+    def without(self, name: str, reason: str) -> Qualification:
+        """Return the plan in which the part cannot run, for a reason that came up later."""
+        parts = [part for part in self.parts if part.name != name]
+        return dataclasses.replace(self, parts=parts, obstacles={**self.obstacles, name: reason})
+
     @property
     def assumed(self) -> list[str]:
         """The defects that keep a part from running, unless they are listed as fixed."""
@@ -125,12 +141,16 @@ class Planner:
             cluster["_network"]["workers"] or not (cluster["hollow_workers"] or cluster["hollow_hosts"])
         )
         self._small_load = SMALL_LOAD | ({"workers": SANDBOX_WORKERS} if cluster["_embedded"] else {})
+        given = (name for name in NOT_FOR_THE_WORKER if self._public.given(name) is not None)
+        self._worker_load = WORKER_LOAD | dict.fromkeys(given, "")
         # As many as a fault on the leader would get: the sandbox starts three if they can join.
         self._managers = len(self._derive(self._small_load | {"fault_target": "leader"})["manager_hosts"])
 
     def plan(self, only: str = "") -> Qualification:
         """Return the plan for all parts, or for the one named. Raises ResultsError or ScenarioError."""
         obstacles = {name: reason for name, reason in self._obstacles() if reason}
+        if only == WORKER and self._has_real_workers:
+            raise ResultsError(f"part is {WORKER}, but all parts have real workers here: choose {SERVICES} instead.")
         if only in obstacles:
             raise ResultsError(f"part is {only}, which cannot run, because {obstacles[only]}: choose another part.")
         chosen = {name: overrides for name, overrides in self._settings(obstacles).items() if only in ("", name)}
@@ -151,6 +171,7 @@ class Planner:
         settings = {
             LOAD: load,
             SERVICES: services,
+            **({} if self._has_real_workers else {WORKER: self._worker_load}),
             WORKER_LOSS: replicated,
             LEADER_LOSS: replicated,
             OUTAGE: one_manager,
@@ -158,10 +179,13 @@ class Planner:
             RESTART: replicated | {"fault_target": "follower" if self._managers > 1 else "leader"},
             POWER_CUT: one_manager | cuts,
         }
+        common = dict(self._common_overrides)
         if not self._has_real_workers and self._managers > 1:
-            self._common_overrides["repairs"] = ",".join(dict.fromkeys([*cluster["repairs"], known.FAILOVER.id]))
+            common["repairs"] = ",".join(dict.fromkeys([*cluster["repairs"], known.FAILOVER.id]))
         return {
-            name: self._common_overrides | {"scenario_file": _scenario_file(name)} | overrides
+            name: (common if name != WORKER else self._common_overrides)
+            | {"scenario_file": _scenario_file(name)}
+            | overrides
             for name, overrides in settings.items()
         }
 
@@ -175,6 +199,8 @@ class Planner:
                 cluster["binary"], cluster["binary_sha256"], Path(cluster["programs_dir"]), UPDATE
             )
         yield UPDATE, "" if can_update else f"the API has no {UPDATE}"
+        if not self._has_real_workers and (reason := self._why_no_real_worker()):
+            yield WORKER, reason
         if not cluster["_embedded"] and len(cluster["worker_hosts"]) < 2:
             yield WORKER_LOSS, "it needs two worker hosts"
         if self._managers < QUORUM_MANAGERS:
@@ -187,6 +213,19 @@ class Planner:
             yield RESTART, _not_listed(known.MANAGER_RESTART)
         if obstacle := power_loss.obstacle(cluster):
             yield POWER_CUT, f"it needs {obstacle.need}"
+
+    def _why_no_real_worker(self) -> str | None:
+        if self._cluster["simulated"]:
+            return "the simulator has no worker"
+        if self._public.given("worker_kind") == "hollow":
+            return f"{PREFIX}worker_kind is hollow"
+        if not (self._cluster["_embedded"] and self._cluster["local"]):
+            return "the inventory has no real worker"
+        if obstacle := sandbox_network.machine_obstacle():
+            return f"it needs {obstacle.need}: {obstacle.remedy}"
+        if errors := self._derive(self._worker_load)["errors"]:
+            return f"a setting rules out real workers ({errors[0].rstrip('.')})"
+        return None
 
     def _why_too_few_managers(self) -> str:
         if self._public.given("managers") is not None:
@@ -259,12 +298,19 @@ def _describe(name: str, settings: Settings, obstacles: Mapping[str, str]) -> st
     return {
         LOAD: f"the guide's test, with {settings['services']} services",
         SERVICES: all_of(steps),
+        WORKER: "runs containers on the build's own worker",
         WORKER_LOSS: "kills a worker",
         LEADER_LOSS: f"kills the leader of {len(settings['manager_hosts'])} managers",
         OUTAGE: "cuts the only manager off",
         RESTART: "restarts a manager on its data",
         POWER_CUT: "cuts the only manager's power" + (" twice" if _can_restart(settings) else ""),
     }[name]
+
+
+def as_begun(plan: Qualification, names: Sequence[str]) -> Qualification:
+    """Return the plan for resuming a series of these parts. One of an earlier release lacks the part `worker`."""
+    is_new = WORKER not in names and plan.only != WORKER and any(part.name == WORKER for part in plan.parts)
+    return plan.without(WORKER, "the scorecard was begun without it") if is_new else plan
 
 
 def can_overlap(pending: Sequence[str]) -> list[str]:

@@ -10,6 +10,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
+    counts_at,
     rows_at,
     tree_at,
     value_at,
@@ -84,6 +85,17 @@ def _dead_containers(runs: Runs) -> str | None:
     return seconds and f"{_total(runs, 'kill_containers.killed')} ended, replaced within {seconds}"
 
 
+def _real_worker(runs: Runs) -> str:
+    started, stopped = _total(runs, "await.running"), _total(runs, "retired.observed")
+    exits = f"{_total(runs, 'kill_containers.reported')} of {pluralize(_total(runs, 'kill_containers.killed'), 'exit')}"
+    return f"started {started}, stopped {stopped}, {exits} seen with the right state"
+
+
+def _worker_memory(runs: Runs) -> str | None:
+    most = max(counts_at(runs[0], "await.placement").values(), default=0)
+    return f"with {pluralize(most, 'container')}" if most else None
+
+
 def _worker_loss(runs: Runs) -> str | None:
     seconds = _seconds(runs[0], "loss.restored")
     return seconds and f"{pluralize(_total(runs, 'loss.replaced'), 'container')} moved in {seconds}"
@@ -121,7 +133,7 @@ def _writes(runs: Runs) -> str:
 def _others(runs: Runs) -> str:
     processes = sum(len(rows_at(run, f"resources.{kind}")) for run in runs for kind in ("managers", "workers"))
     crashed = sum(count_at(run, "resources.crashed" if "faults" in run else "resources.ended") or 0 for run in runs)
-    return f"{crashed} of {pluralize(processes, 'process', 'processes')} crashed"
+    return f"{crashed} of {pluralize(processes, 'process', 'processes')} crashed under load"
 
 
 _FIGURES: dict[str, Callable[[Runs], str | None]] = {
@@ -132,6 +144,8 @@ _FIGURES: dict[str, Callable[[Runs], str | None]] = {
     "update": _update,
     "delete": _deletes,
     "dead-container": _dead_containers,
+    "worker": _real_worker,
+    "worker-memory": _worker_memory,
     "worker-loss": _worker_loss,
     "leader-loss": _leader_loss,
     "outage": _outage,

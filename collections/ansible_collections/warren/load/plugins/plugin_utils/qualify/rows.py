@@ -10,7 +10,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.api import known_defects as known
 
 from .excuses import TARGETS
-from .parts import LEADER_LOSS, LOAD, NAMES, OUTAGE, POWER_CUT, RESTART, SERVICES, WORKER_LOSS
+from .parts import LEADER_LOSS, LOAD, NAMES, OUTAGE, POWER_CUT, RESTART, SERVICES, WORKER, WORKER_LOSS
 
 
 class Check(t.NamedTuple):
@@ -26,7 +26,9 @@ class Check(t.NamedTuple):
     also: tuple[str, ...] = ()
     """The other objectives and families whose misses fail it."""
     steps: tuple[str, ...] = ()
-    """The steps of the part `services` whose misses fail it."""
+    """The steps whose misses fail it."""
+    depends_on_worker: bool = False
+    """Whether the build's own worker could fare otherwise than a hollow one, which no other row would show."""
 
 
 _WITHOUT_FAULT = (LOAD, SERVICES)
@@ -54,6 +56,13 @@ UPDATES = Check(
 )
 WRITES = Check(
     "writes", "Writes during faults", "Acknowledged writes survive", (LEADER_LOSS, OUTAGE, RESTART), ("lost-writes",)
+)
+REAL_WORKER = Check(
+    WORKER,
+    "Warren's own worker",
+    "The build's worker starts, stops and reports containers",
+    (WORKER, SERVICES),
+    ("containers-running", "containers-stopped", "containers-noticed", "containers-replaced"),
 )
 LEAKS = Check("leaks", "Goroutines and files", "Managers leak no goroutines or open files", _WITHOUT_FAULT, ())
 OTHERS = Check("others", "Other checks", "All other checks pass", NAMES, ("process-stability",))
@@ -87,8 +96,10 @@ CHECKS = (
         "A dead container is replaced",
         (SERVICES,),
         ("containers-noticed", "containers-replaced"),
+        also=("exit-states",),
         steps=("kill_containers",),
     ),
+    REAL_WORKER,
     Check(
         WORKER_LOSS,
         "Worker failover",
@@ -103,6 +114,7 @@ CHECKS = (
         (LEADER_LOSS,),
         ("failover-election", *_RECOVERY),
         (known.FAILOVER, known.MANAGER_JOIN),
+        depends_on_worker=True,
     ),
     Check(
         OUTAGE,
@@ -111,6 +123,7 @@ CHECKS = (
         (OUTAGE,),
         _RECOVERY,
         (known.MANAGER_OUTAGE,),
+        depends_on_worker=True,
     ),
     Check(
         RESTART,
@@ -119,6 +132,7 @@ CHECKS = (
         (RESTART,),
         ("restart-state",),
         (known.MANAGER_RESTART,),
+        depends_on_worker=True,
     ),
     WRITES,
     Check(POWER_CUT, "Writes in a power cut", "Writes survive a power cut", (POWER_CUT,), ("lost-writes",)),
@@ -136,4 +150,7 @@ _TARGET_LABELS = [
     "Services per cluster",
     "Containers per cluster",
 ]
-GUIDE = tuple(Check(name, label, label, (LOAD,), (name,)) for name, label in zip(TARGETS, _TARGET_LABELS, strict=True))
+GUIDE = tuple(
+    Check(name, label, label, (LOAD, WORKER) if name == "worker-memory" else (LOAD,), (name,))
+    for name, label in zip(TARGETS, _TARGET_LABELS, strict=True)
+)

@@ -35,7 +35,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 from . import part_warnings
 from .overall_verdict import judge, outcome_text, untested_ids
 from .part_problems import of_part, with_one_command
-from .parts import LOAD
+from .parts import LOAD, WORKER
 from .rows import GUIDE
 from .scores import FAILED, KNOWN_DEFECT, NOT_TESTED, PASSED, PartResult, RowState, Score, untested_defects
 
@@ -67,7 +67,7 @@ def report(series: Series, plan: Qualification) -> Scorecard:
     headline = verdict.upper()
     if defects and green:
         headline += f", with {pluralize(len(defects), 'known defect')}"
-    caveats = list(_caveats(parts))
+    caveats = list(_caveats(plan, parts))
     warnings = [
         dataclasses.replace(warning, sentence=f"{part.name}: {warning.sentence}")
         for part, warning in part_warnings.of_parts(parts)
@@ -115,15 +115,19 @@ def _subject(parts: Sequence[PartResult], seconds: float) -> str:
     return "; ".join(filter(None, (program, size, duration)))
 
 
-def _caveats(parts: Sequence[PartResult]) -> Iterator[str]:
+def _caveats(plan: Qualification, parts: Sequence[PartResult]) -> Iterator[str]:
     load_audits = (part.run.document.get("audit") for part in parts if part.run and part.name == LOAD)
     if any(reservation("pass", audit) for audit in load_audits):
         yield "The generator was not fit to measure, so the latencies may be too high."
     marks = {mark for part in parts if part.run for mark in part.run.document["run"].get("marks") or ()}
     if "simulator" in marks:
         yield wording.MARK_SENTENCES["simulator"]
+    elif "hollow" in marks and any(part.name == WORKER for part in parts):
+        yield f"The workers are hollow (simulated), except in the part {WORKER}."
+    elif "hollow" in marks and WORKER not in plan.obstacles:
+        yield f"The workers are hollow (simulated). To test your build's worker, run the part {WORKER}."
     elif "hollow" in marks:
-        yield f"The workers are hollow (simulated). To test your build's worker, add {wording.REAL_WORKERS}."
+        yield "The workers are hollow (simulated)."
 
 
 def _target_cells(row: Score) -> tuple[str, str]:
@@ -143,7 +147,8 @@ def _result_text(row: Score) -> str:
         return row.reason if row.check in GUIDE else f"{NOT_TESTED}: {row.reason}"
     if row.judgement:
         level, target = row.judgement["level"], wording.limit_text(row.judgement, "target")
-        return f"meets the target {target}" if level == "target" else f"{level}; the target is {target}"
+        text = f"meets the target {target}" if level == "target" else f"{level}; the target is {target}"
+        return ", ".join(filter(None, (text, row.measured)))
     if row.state == KNOWN_DEFECT:
         return "; ".join(filter(None, (row.measured, f"{row.state}: {row.reason}")))
     return row.measured or row.reason or row.state
@@ -266,7 +271,7 @@ def _case(row: Score) -> Case:
     case = with_blocks(
         case, message, with_one_command([of_part(problem, row.part.name) for problem in problems if row.part])
     )
-    return dataclasses.replace(case, output=row.measured or ", limit ".join(filter(None, _target_cells(row))))
+    return dataclasses.replace(case, output=", limit ".join(filter(None, _target_cells(row))) or row.measured or "")
 
 
 def _page_path(part: PartResult | None, home: Path) -> str | None:

@@ -13,6 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs impor
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import miss_text
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import RunVerdict
+from ansible_collections.warren.load.plugins.plugin_utils.results.failed_starts import leading_objective
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
     rows_at,
@@ -23,8 +24,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 from . import row_figures
 from .excuses import Excused
 from .leak_check import LeakCheck
-from .parts import LOAD, OUTAGE, POWER_CUT, SERVICES, WORKER_LOSS, Qualification
-from .rows import CHECKS, GUIDE, LEAKS, OTHERS, RACES, REPLIES, UPDATES, WRITES, Check
+from .parts import LOAD, OUTAGE, POWER_CUT, SERVICES, WORKER, WORKER_LOSS, Qualification
+from .rows import CHECKS, GUIDE, LEAKS, OTHERS, RACES, REAL_WORKER, REPLIES, UPDATES, WRITES, Check
 
 if t.TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -60,6 +61,16 @@ class PartResult:
         """The judgements that no known defect excuses."""
         return self.run.document["judgement"]["objectives"] if self.run else []
 
+    @property
+    def has_hollow_workers(self) -> bool:
+        return self.run is not None and "hollow" in self.run.document["run"].get("marks", ())
+
+    @property
+    def host_error(self) -> str | None:
+        """Why the machine could not run the containers of the part `worker`, or None."""
+        error = text_at(_measurements(self), "container_trial.error")
+        return error if error and self.name == WORKER else None
+
 
 @dataclasses.dataclass(frozen=True)
 class Score:
@@ -82,16 +93,52 @@ def scores(plan: Qualification, parts: Sequence[PartResult]) -> list[Score]:
     failures: dict[Check, tuple[PartResult, Judgement]] = {}
     for part in parts:
         for check, miss in _failures(part):
-            failures.setdefault(check, (part, miss))
+            if check is not REAL_WORKER or not _is_missed_with_hollow_workers(miss, parts):
+                failures.setdefault(check, (part, miss))
+        if worker_miss := _miss_of_real_worker(part):
+            failures.setdefault(REAL_WORKER, (part, worker_miss))
     rows = [_with_figures(_score(check, plan, parts, failures.get(check)), parts) for check in (*GUIDE, *CHECKS)]
-    return [score for score in rows if not plan.only or plan.only in score.check.parts or score.state == FAILED]
+    return [score for score in rows if not plan.only or _is_about(score, plan.only)]
+
+
+def _is_about(row: Score, part: str) -> bool:
+    if row.state == FAILED:
+        return True
+    return part in row.check.parts and (row.check is not REAL_WORKER or part == WORKER or row.state == PASSED)
+
+
+def _is_missed_with_hollow_workers(miss: Judgement, parts: Sequence[PartResult]) -> bool:
+    """Return whether a part without a fault has the same miss, which is then the managers' doing."""
+    hollow_parts = (part for part in parts if part.name in (LOAD, SERVICES) and part.has_hollow_workers)
+    missed = {causes.objective_id(row) for part in hollow_parts for row in part.judgements if row["verdict"] == "fail"}
+    return causes.objective_id(miss) in missed
+
+
+def _miss_of_real_worker(part: PartResult) -> Judgement | None:
+    """Return a miss of the part `services` whose evidence points to its real workers."""
+    if part.name != SERVICES or part.has_hollow_workers:
+        return None
+    objectives = ["exit-states", "containers-stopped", leading_objective(_measurements(part))]
+    misses = (row for row in part.judgements if row["verdict"] == "fail")
+    return next((row for row in misses if causes.objective_id(row) in objectives), None)
+
+
+def _parts_of(check: Check, parts: Sequence[PartResult]) -> list[PartResult]:
+    return [
+        part for part in parts if part.name in check.parts and not (check is REAL_WORKER and part.has_hollow_workers)
+    ]
 
 
 def _with_figures(row: Score, parts: Sequence[PartResult]) -> Score:
     if row.measured or row.state not in (PASSED, KNOWN_DEFECT):
         return row
-    runs = [_measurements(part) for part in parts if part.run and part.name in row.check.parts]
-    return dataclasses.replace(row, measured=row_figures.describe(row.check.id, runs))
+    measuring_parts = [part for part in _parts_of(row.check, parts) if part.run]
+    if row.judgement and row.part:
+        measuring_parts = [row.part]
+    measured = row_figures.describe(row.check.id, [_measurements(part) for part in measuring_parts])
+    if row.check.depends_on_worker and any(part.has_hollow_workers for part in measuring_parts):
+        measured = ", ".join(filter(None, (measured, "with hollow workers")))
+    return dataclasses.replace(row, measured=measured)
 
 
 def _failures(part: PartResult) -> list[tuple[Check, Judgement]]:
@@ -126,8 +173,8 @@ def _check_failed_by(result: PartResult, miss: Judgement) -> Check:
         return _check_of(miss["defect"])
     name, family = causes.objective_id(miss), causes.family(miss)
     # Without its containers a part injects no fault, so its misses are those of a load test.
-    part = SERVICES if result.name != LOAD and _step_that_gave_up(result) == "await" else result.name
-    checks = [check for check in (*GUIDE, *CHECKS) if part in check.parts and check is not OTHERS]
+    part = SERVICES if result.name not in (LOAD, WORKER) and _step_that_gave_up(result) == "await" else result.name
+    checks = [check for check in (*GUIDE, *CHECKS) if part in check.parts and check not in (OTHERS, REAL_WORKER)]
     for check in checks:
         if _is_evidence_for(miss, check) or name in check.also or family in check.also:
             return check
@@ -158,10 +205,9 @@ def _check_of(defect: str) -> Check:
 def _score(
     check: Check, plan: Qualification, parts: Sequence[PartResult], failure: tuple[PartResult, Judgement] | None
 ) -> Score:
-    check_parts = [part for part in parts if part.name in check.parts]
-    target = next(
-        (row for part in check_parts for row in part.judgements if row["id"] == check.id and check in GUIDE), None
-    )
+    check_parts = _parts_of(check, parts)
+    targets = [row for part in check_parts for row in part.judgements if row["id"] == check.id and check in GUIDE]
+    target = min(targets, key=lambda row: row["verdict"] == "not judged", default=None)
     if failure:
         return Score(check, FAILED, miss_text(failure[1]), failure[0], judgement=target)
     if check is LEAKS:
@@ -234,6 +280,8 @@ def outage_too_short(parts: Sequence[PartResult]) -> str:
 
 def _obstacle(check: Check, plan: Qualification) -> str:
     """Return why no part can test the check here, or ""."""
+    if check is REAL_WORKER:
+        return plan.obstacles.get(WORKER, "")
     if all(name in plan.obstacles for name in check.parts):
         return plan.obstacles[OUTAGE if check is WRITES else check.parts[0]]
     return plan.obstacles.get(UPDATE, "") if check is UPDATES else ""
@@ -273,9 +321,11 @@ def _why_skipped(check: Check, part: PartResult) -> str | None:
     if failed_steps and not any(phase["status"] == "ok" and phase.get("duration") for phase in phases):
         return f"{failed_steps[0]} failed"
     for index, phase in enumerate(phases):
-        is_needed = phase["name"] in check.steps or (part.name not in (LOAD, SERVICES) and check is not OTHERS)
+        is_needed = phase["name"] in check.steps or (
+            part.name not in (LOAD, SERVICES) and check not in (OTHERS, *GUIDE)
+        )
         if is_needed and "skipped_for" in phase:
-            return f"skipped after the step {phase['skipped_for']} gave up on its containers"
+            return f"skipped, because the step {phase['skipped_for']} did not get its containers"
         failed_so_far = [earlier["name"] for earlier in phases[: index + 1] if earlier["status"] == "failed"]
         if phase["name"] in check.steps and phase["status"] != "ok" and failed_so_far and not phase.get("duration"):
             return f"the step {failed_so_far[-1]} failed, and ended the part"

@@ -102,7 +102,7 @@ def _write(entry: Entry) -> str:
 
 
 def _value(value: object) -> str:
-    return " ".join(f"{key}={text}" for key, text in sorted(value.items())) if isinstance(value, dict) else str(value)
+    return " ".join(f"{key}={text!r}" for key, text in sorted(value.items())) if isinstance(value, dict) else str(value)
 
 
 def _record(entry: Entry) -> str:
@@ -152,9 +152,9 @@ def _count(entry: Entry) -> str:
         )
 
     groups = [f"{row['count']} {row['actual'] or 'without a state'} {place(row)}" for row in entry["records"]]
-    assigned = truncate_list(groups, 3, ", and ") if groups else "none that should run"
+    assigned = f"lists {truncate_list(groups, 3, ', and ')}" if groups else "has assigned it none"
     nodes = f" (ready nodes: {entry['ready']} of {entry['nodes']})" if entry["nodes"] else ""
-    return f"the service needs {pluralize(entry['wanted'], 'container')}; Warren lists {assigned}{nodes}"
+    return f"the service needs {pluralize(entry['wanted'], 'container')}; Warren {assigned}{nodes}"
 
 
 def _said(row: Entry) -> str:

@@ -150,7 +150,7 @@ def _skipped_steps(group: Group, document: Results) -> Iterator[str]:
     if names := [
         phase["name"] for phase in document["run"]["phases"] if phase.get("skipped_for", False) in gave_up - {None, ""}
     ]:
-        yield f"Skipped for lack of running containers: {', '.join(names)}."
+        yield f"Skipped, because they need those containers: {', '.join(names)}."
 
 
 def _describe_relapse(group: Group, document: Results) -> Problem:

@@ -134,7 +134,7 @@ class _Unsorted:
             return (
                 finding in cause_findings
                 or finding.objective in objectives
-                or (finding.role != BUSY and not families.isdisjoint(finding.families))
+                or (finding.role != BUSY and not finding.defects and not families.isdisjoint(finding.families))
             )
 
         return Group(verdict, rows, self._take(belongs))

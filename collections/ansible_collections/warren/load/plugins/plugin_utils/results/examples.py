@@ -8,6 +8,7 @@ from __future__ import annotations
 import math
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api.errors import without_ids
 from ansible_collections.warren.load.plugins.module_utils.checks.events import COMPARED, WRONG_REPLY
 from ansible_collections.warren.load.plugins.module_utils.checks.invariants import extra_containers
 from ansible_collections.warren.load.plugins.module_utils.checks.writes import ACKNOWLEDGED
@@ -144,7 +145,7 @@ def _refused(miss: _Miss) -> Example | None:
     errors |= set(tree_at(miss.measurements, "create.causes"))
     for service in miss.replay.ledger.by_name.values():
         for write in service.writes:
-            if write.outcome != ACKNOWLEDGED and write.error in errors:
+            if write.outcome != ACKNOWLEDGED and not errors.isdisjoint((write.error, without_ids(write.error))):
                 return Example(service, until=write.last_heard)
     return None
 
@@ -204,6 +205,9 @@ _CHOOSERS: dict[str, Callable[[_Miss], Example | None]] = {
     "worker-undetected": lambda miss: _unsettled("recovery")(miss) or _of_node("loss.targets")(miss),
     "containers-stable": _first_changed,
     "containers-died": _first_changed,
+    "exit-states": lambda miss: (
+        _of_container(f"steps.{miss.step}.example")(miss) or _of_container("kill_containers.example")(miss)
+    ),
     "containers-stopped": _of_container("retired.container"),
     "side-effects": _harmed,
     "update-available": _updated,

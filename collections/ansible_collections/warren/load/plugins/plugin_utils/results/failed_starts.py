@@ -5,14 +5,19 @@
 
 from __future__ import annotations
 
+import math
 import re
+import typing as t
 from collections import Counter
 from collections.abc import Iterable
 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.start_errors import ID_CHARS
 
-from .measurement import count_at, counts_at, lookup, rows_at, text_at, texts_at
+from .measurement import count_at, counts_at, lookup, rows_at, text_at, texts_at, tree_at
 from .model import Measurements
+
+if t.TYPE_CHECKING:
+    from .container_records import Watch
 
 MAX_ROWS = 3
 _TIMEOUT = re.compile(r"deadline ?exceeded|time(?:d )?out|context canceled", re.IGNORECASE)
@@ -26,6 +31,7 @@ def failed_start_metrics(
     ``run`` has Warren's records of the containers. ``logs`` says where to look if no reason is known. ``is_cause`` is
     true if the failures are enough to explain the containers that were missing or replaced.
     """
+    samplers = list(samplers)
     logs = [
         log | {"host": text_at(sampler, "item.host")}
         for sampler in samplers
@@ -35,6 +41,9 @@ def failed_start_metrics(
     # A container that exits between two polls looks as if it had never started.
     exits = (count_at(measurements, "containers.died") or 0) if lookup(measurements, "containers.hosts") else 0
     attempts = sum(failures_by_node.values())
+    ran_anyway = min(attempts, _count_ran_anyway(samplers, run))
+    if ran_anyway:  # the worker ended them later, because Warren had retired them
+        exits = 0
     reasons = _logged_reasons(logs, run, certain=True)
     if not reasons and attempts > exits:
         start_errors = Counter(counts_at(measurements, "await.start_errors")).most_common(MAX_ROWS)
@@ -53,6 +62,7 @@ def failed_start_metrics(
         "expected": expected,
         "started": started,
         "attempts": attempts,
+        **({"ran_anyway": ran_anyway} if ran_anyway else {}),
         "is_cause": 0 < to_explain <= 2 * attempts,
         "nodes": failures_by_node,
         "reasons": reasons,
@@ -60,6 +70,19 @@ def failed_start_metrics(
             {key: value for key, value in log.items() if key not in ("reasons", "node_id")} for log in logs[:MAX_ROWS]
         ],
     }
+
+
+def _count_ran_anyway(samplers: Iterable[Measurements], run: Measurements) -> int:
+    """Count the containers that Warren never listed as running, but that still ran when it listed them as ended."""
+    ended_at, last_ran = tree_at(run, "records.ended"), tree_at(run, "records.ran")
+    watches = (t.cast("Watch", sampler["containerd"]) for sampler in samplers if sampler.get("containerd"))
+    count = 0
+    for name, start, end, _code, _out_of_memory in (life for watch in watches for life in watch["lives"]):
+        listed_as_ended = t.cast("float | None", ended_at.get(name))
+        if start is None or listed_as_ended is None or name in last_ran:
+            continue
+        count += start < listed_as_ended < (math.inf if end is None else end)
+    return count
 
 
 def leading_objective(measurements: Measurements) -> str:

@@ -48,9 +48,14 @@ def observed_lives(samplers: Iterable[Measurements]) -> dict[str, Entry]:
 
 
 def wrong_replies(replay: Replay) -> dict[str, list[str]]:
-    """Return the RPCs and the fields of the wrong replies that the journal has."""
+    """Return the RPCs and the fields of the wrong replies that the journal has.
+
+    A service that was not found has the wrong field "existence".
+    """
     events = replay.of_kind(WRONG_REPLY)
     fields = {field.partition(".")[0] for event in events for field, _returned, _written in event["differences"]}
+    if any(event["name"] and not (event["differences"] or event["found"]) for event in events):
+        fields.add("existence")
     return {"methods": sorted({event["method"] for event in events}), "fields": sorted(fields)} if events else {}
 
 
@@ -96,7 +101,9 @@ def _history(
         "kind": ("canary" if service.is_canary else "service") if service else "node",
         "entries": entries,
         "omitted": omitted,
-        "said": list(_worker_errors(nodes, measurements))[:2] if nodes - {""} else [],
+        "said": list(_worker_errors(nodes, measurements) if nodes - {""} else _manager_errors(example, measurements))[
+            :2
+        ],
     }
 
 
@@ -138,6 +145,13 @@ def _count(example: examples.Example, replay: Replay) -> Entry:
         "ready": list(statuses.values()).count("ready"),
         "nodes": len(statuses),
     }
+
+
+def _manager_errors(example: examples.Example, measurements: Measurements) -> Iterator[Entry]:
+    """Yield what the managers logged, if the example lacks containers that no worker was ever given."""
+    for row in rows_at(measurements, "resources.managers") if example.counted else ():
+        if text := text_at(row, "log.first_error"):
+            yield {"worker": row["name"], "text": text, "count": None}
 
 
 def _worker_errors(nodes: set[str], measurements: Measurements) -> Iterator[Entry]:

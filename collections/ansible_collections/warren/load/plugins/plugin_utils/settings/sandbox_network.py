@@ -14,6 +14,7 @@ import ipaddress
 import os
 import shutil
 import sys
+import typing as t
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.node import identity, netns_hosts, state_folder
@@ -62,21 +63,38 @@ def read(directory: str, name: str, cluster: str) -> ExistingNetwork | None:
     return {"range": network.range, "workers": sum(host.group == "workers" for host in hosts), "labels": labels}
 
 
+class Obstacle(t.NamedTuple):
+    need: str
+    remedy: str
+    ending: str  # of the error for a user who asked for real workers
+
+
+def machine_obstacle() -> Obstacle | None:
+    """Return why this machine cannot run real workers, or None."""
+    if sys.platform != "linux":
+        return Obstacle("Linux", "use -i inventories/lima", ": use -i inventories/lima, or leave the setting out.")
+    if not state_folder.is_root():
+        return Obstacle("root", "use sudo", f": leave the setting out, or run the playbook with sudo:\n{with_sudo()}")
+    if missing := [program for program in PACKAGES if not shutil.which(program)]:
+        install = _install_command(missing)
+        return Obstacle(all_of(missing), f"run {install}", f". Run: {install}")
+    if not cgroups.cgroup_mounts():
+        remedy = "run it outside of containers and `ip netns exec`"
+        return Obstacle("writable control groups", remedy, f": {remedy}.")
+    return None
+
+
+def _install_command(programs: list[str]) -> str:
+    installer = next((name for name in INSTALLERS if shutil.which(name)), "apt-get")
+    packages = " ".join(dict.fromkeys(PACKAGES[program] for program in programs))
+    packages = packages.replace("iproute2", "iproute") if installer == "dnf" else packages
+    return shell.program(*INSTALLERS[installer].split(), *packages.split(), sudo=True)
+
+
 def machine_errors() -> Iterator[str]:
     """Yield the reason why this machine cannot run real workers, if there is one."""
-    message_start = "warren_load_worker_kind is real, which in the sandbox needs"
-    if sys.platform != "linux":
-        yield f"{message_start} Linux: use -i inventories/lima, or leave the setting out."
-    elif not state_folder.is_root():
-        yield f"{message_start} root: leave the setting out, or run the playbook with sudo:\n{with_sudo()}"
-    elif missing := [program for program in PACKAGES if not shutil.which(program)]:
-        installer = next((name for name in INSTALLERS if shutil.which(name)), "apt-get")
-        packages = " ".join(dict.fromkeys(PACKAGES[program] for program in missing))
-        packages = packages.replace("iproute2", "iproute") if installer == "dnf" else packages
-        install = shell.program(*INSTALLERS[installer].split(), *packages.split(), sudo=True)
-        yield f"{message_start} {all_of(missing)}. Run: {install}"
-    elif not cgroups.cgroup_mounts():
-        yield f"{message_start} writable control groups: run it outside of containers and `ip netns exec`."
+    if obstacle := machine_obstacle():
+        yield f"warren_load_worker_kind is real, which in the sandbox needs {obstacle.need}{obstacle.ending}"
 
 
 def inventory_hosts(settings: Settings) -> list[dict[str, object]]:

@@ -563,7 +563,7 @@
   label: Containers running
   family: containers
   folded: true
-  if_missed: "{value} ran, but the services need {limit}"
+  if_missed: "At worst {value} ran, but the services need {limit}"
   sentence: Every requested container starts before the deadline, and keeps running until its service is deleted, unless a fault hits its node.
   junit_name: Every container that was asked for runs before the deadline, and goes on running until its service is deleted, except during a fault.
   source: "load testing guide, Overview: Cluster stability; Troubleshooting: Services created but tasks not scheduled"
@@ -649,6 +649,23 @@
   timed: false
   marks: [hollow]
   if_missing: no container ended by itself on a worker that could be observed
+
+- id: exit-states
+  label: Exits misreported
+  family: containers
+  folded: true
+  if_missed: "Warren listed {value} with the wrong state after the exit"
+  sentence: The first ended state that Warren lists for a container is `failed` after SIGKILL, and not `failed` after an exit with code 0.
+  junit_name: Warren tells a crash from an exit with code 0.
+  source: "Warren's container states; its restart condition on-failure depends on them"
+  statistic: count
+  path: kill_containers.misreported
+  unit: containers
+  direction: equal
+  limits: {target: 0}
+  timed: false
+  marks: [hollow]
+  if_missing: no poll saw the first ended state of a killed container
 
 - id: containers-replaced
   label: Time to replace
@@ -1017,7 +1034,7 @@
 - id: scale-converged
   label: Services not resized
   family: rollout
-  if_missed: "{value} did not reach the requested size in time"
+  if_missed: "{value} did not reach the requested size"
   sentence: After resizing, every service has exactly the requested replicas before the deadline.
   junit_name: After scaling, every service has exactly the requested replicas before the deadline.
   source: "performance benchmarking guide: Service Scaling, which sets no time limit"

@@ -99,7 +99,7 @@ def test_at_the_deadline_what_never_came_counts_with_the_time_waited(run_phase, 
     assert measured["scheduling_latency"]["max"]["value"] > 0.3
     assert measured["create_to_running"]["p50"]["value"] > 0.3
     without, late = measured["missing"]
-    assert without == "1 container without a record: the scheduler was still creating them."
+    assert without == "1 container not created: the scheduler was still creating them."
     assert re.fullmatch(r"1 container on worker-1 not running yet: its last heartbeat was \d+ s ago, so .*", late)
     assert "deadline" in ran.reporter.ended_early
 

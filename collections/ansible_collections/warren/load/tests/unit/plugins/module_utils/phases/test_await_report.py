@@ -85,7 +85,7 @@ def test_a_scheduler_that_did_nothing_had_no_tick():
     ],
 )
 def test_what_has_no_record(nodes, silent, end):
-    assert missing([], nodes, unscheduled=288, silent=silent)[0] == f"288 containers without a record: {end}"
+    assert missing([], nodes, unscheduled=288, silent=silent)[0] == f"288 containers not created: {end}"
 
 
 @pytest.mark.parametrize(
@@ -132,7 +132,7 @@ def test_that_no_worker_is_ready_is_said_once_and_what_failed_with_its_node_is_n
 
 def test_records_without_a_node_and_services_that_are_lost():
     assert missing([record(node="")], [node()], lost=2) == [
-        "2 acknowledged services cannot be found on the cluster any more.",
+        "ListServices did not return 2 acknowledged services.",
         "1 container with a record but no node: the scheduler did not assign them.",
     ]
 

@@ -4,11 +4,12 @@
 
 """The namespace hosts of a sandbox with real workers, with a host that only records the calls."""
 
+import contextlib
 from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils._run import sandbox_hosts
+from ansible_collections.warren.load.plugins.plugin_utils._run import sandbox_hosts, worker_hosts
 from ansible_collections.warren.load.plugins.plugin_utils._run.stage_host import StageError
 from ansible_collections.warren.load.tests.support.runs import FakeHost
 
@@ -68,3 +69,23 @@ def test_the_image_goes_with_the_hosts(sandbox):
 def test_a_run_removes_only_hosts_that_are_locked_and_not_kept(sandbox, facts, network, unused):
     made, _host = sandbox(facts, **{"exists": True, "kept": False} | network)
     assert sandbox_hosts.are_unused(made) == unused
+
+
+@pytest.mark.parametrize("failed", [False, True])
+def test_a_container_of_our_own_tells_the_host_from_the_build(sandbox, failed):
+    made, host = sandbox()
+    host.answers["containers"] = {"failed": failed, "msg": "runc create failed"}
+    with pytest.raises(StageError, match="even without Warren") if failed else contextlib.nullcontext():
+        sandbox_hosts.try_container(made, host)
+    worker_hosts.record_missing(made, host)
+    assert sandbox_hosts.measurements(made)["container_trial"]["passed"] is not failed
+
+
+def test_hosts_that_cannot_be_created_are_the_machine_s_fault(sandbox):
+    made, host = sandbox()
+    host.answers["netns"] = {"failed": True, "msg": "Operation not permitted."}
+    with pytest.raises(StageError):
+        sandbox_hosts.create(made, host)
+    assert sandbox_hosts.measurements(made) == {
+        "container_trial": {"passed": False, "error": "Operation not permitted."}
+    }

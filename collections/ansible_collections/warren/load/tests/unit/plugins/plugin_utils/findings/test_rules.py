@@ -49,7 +49,7 @@ def test_the_large_run_has_it_all(large):
     assert found == [
         "3 of 1000 creates failed (2 x no leader elected yet, 1 x deadline of 30 s passed).",
         "The outcome of 1 create is unknown: no answer came, and no service with that name was found.",
-        "1931 of 2988 containers ran after 600 s (the others: 769 pending, 288 without a record).",
+        "1931 of 2988 containers ran after 600 s (the others: 769 pending, 288 not created).",
         "Hollow workers missed 57 heartbeat deadlines.",
         '4 of 3000 measured calls failed with "DEADLINE_EXCEEDED".',
         "12 of 3000 planned calls were not sent, because the server had not answered earlier ones.",

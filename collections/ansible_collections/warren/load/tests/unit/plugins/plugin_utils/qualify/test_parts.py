@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import UPDATE
 from ansible_collections.warren.load.plugins.plugin_utils.qualify import parts
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
-from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss
+from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss, sandbox_network
 from ansible_collections.warren.load.tests.support.runs import make_run
 
 PROGRAMS = {
@@ -16,6 +16,7 @@ PROGRAMS = {
     "tls-without-update": b"/warren.v1.WarrenAPI/ListContainers",
     "plaintext": b"/warren.v1.WarrenAPI/ListTasks",
 }
+NO_RUNC = sandbox_network.Obstacle("runc", "run apt-get install runc", "")
 ALWAYS = ["load", "services", "worker-loss", "outage", "power-cut"]
 
 
@@ -23,6 +24,7 @@ ALWAYS = ["load", "services", "worker-loss", "outage", "power-cut"]
 def plan(tmp_path, monkeypatch):
     monkeypatch.setattr(power_loss, "machine_obstacle", lambda: None)
     monkeypatch.setattr(parts, "_cut_obstacle", lambda: "")
+    monkeypatch.setattr(sandbox_network, "machine_obstacle", lambda: NO_RUNC)
 
     def plan(program="tls", only="", facts=None, **settings):
         if program:
@@ -47,7 +49,7 @@ def names(plan):
 
 def test_only_two_ids_add_parts(plan):
     assert names(plan(fixed="placement,records,failover,manager-outage")) == ALWAYS
-    assert names(plan(fixed="manager-join,manager-restart")) == list(parts.NAMES)
+    assert names(plan(fixed="manager-join,manager-restart")) == [name for name in parts.NAMES if name != "worker"]
 
 
 def test_the_outage_and_the_power_cut_always_have_one_manager(plan):
@@ -160,3 +162,39 @@ def test_a_given_number_of_managers_is_named_as_the_obstacle(plan):
 def test_an_invalid_setting_is_refused_before_any_part_runs(plan):
     with pytest.raises(ResultsError, match=r"^warren_load_scale is custom, which has no preset size"):
         plan(scale="custom")
+
+
+@pytest.fixture
+def with_containerd(plan, monkeypatch):
+    monkeypatch.setattr(sandbox_network, "machine_obstacle", lambda: None)
+    return plan
+
+
+def test_only_the_part_worker_has_a_real_worker_and_it_runs_our_image(with_containerd):
+    found = with_containerd(image="nginx:latest", scale="massive")
+    assert {name: kind for name, kind in setting(found, "worker_kind").items() if kind} == {"worker": "real"}
+    assert (setting(found, "image")["worker"], setting(found, "services")["worker"]) == ("", 3)
+    assert "worker" in parts.can_overlap(names(found))
+
+
+def test_a_machine_without_runc_is_told_what_to_do(plan):
+    assert plan().obstacles["worker"] == "it needs runc: run apt-get install runc"
+
+
+@pytest.mark.parametrize(
+    ("options", "reason"),
+    [
+        ({"worker_kind": "hollow"}, "warren_load_worker_kind is hollow"),
+        ({"program": ""}, "the simulator has no worker"),
+        ({"worker_kind": "real"}, None),
+    ],
+)
+def test_the_part_worker_is_left_out(with_containerd, options, reason):
+    found = with_containerd(**options)
+    assert ("worker" in names(found), found.obstacles.get("worker")) == (False, reason)
+
+
+def test_a_scorecard_of_an_earlier_release_resumes_without_the_part_worker(with_containerd):
+    found = with_containerd()
+    assert names(parts.as_begun(found, ALWAYS)) == ALWAYS
+    assert parts.as_begun(found, names(found)) == found

@@ -19,7 +19,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.series.record import P
 from ansible_collections.warren.load.tests.support import stored_runs
 from ansible_collections.warren.load.tests.support.scorecards import Stored
 
-SECONDS = dict(zip(parts.NAMES, (100, 110, 120, 130, 140, 300, 50), strict=True))
+NAMES = [name for name in parts.NAMES if name != "worker"]
+SECONDS = dict(zip(NAMES, (100, 110, 120, 130, 140, 300, 50), strict=True))
 WAITING = ["services", "worker-loss", "outage", "power-cut"]
 
 
@@ -27,7 +28,7 @@ class TimedParts:
     """A runner whose parts take SECONDS on its own clock."""
 
     def __init__(self, home, monkeypatch):
-        self.series = Series.new(home, "qualify", None, 7, {PARTS: list(parts.NAMES)})
+        self.series = Series.new(home, "qualify", None, 7, {PARTS: NAMES})
         self.now, self.running, self.started, self.said, self.interrupt_at = 0.0, {}, [], [], float("inf")
         monkeypatch.setattr(driver, "time", SimpleNamespace(monotonic=lambda: self.now))
 
@@ -63,7 +64,7 @@ def test_a_limit_of_one_runs_the_plan_in_turn_with_the_same_seeds_and_logs(tmp_p
         runner = TimedParts(tmp_path, monkeypatch)
         starts = runner.run(limit)
         started.append({side: rest for side, _start, *rest in runner.started})
-    assert (list(starts), runner.series.seconds) == (list(parts.NAMES), sum(SECONDS.values()))
+    assert (list(starts), runner.series.seconds) == (NAMES, sum(SECONDS.values()))
     assert (started[0] == started[1], started[0]["outage"]) == (True, [11, "05-outage.log"])
 
 
@@ -80,7 +81,7 @@ def test_resuming_runs_only_the_parts_that_were_in_flight_or_waiting(tmp_path, m
     runner = TimedParts(tmp_path, monkeypatch)
     runner.series = Series.find(tmp_path, "qualify", "latest")
     assert runner.run(4) == {"worker-loss": 0, "outage": 0, "leader-loss": 140, "restart": 270}
-    assert sorted(run.side for run in runner.series.attempts) == sorted(parts.NAMES)
+    assert sorted(run.side for run in runner.series.attempts) == sorted(NAMES)
 
 
 def test_the_scorecard_does_not_depend_on_which_part_ended_first(tmp_path):
