@@ -20,7 +20,7 @@ import re
 import typing as t
 import urllib.parse
 
-from ansible_collections.warren.load.plugins.module_utils import failure_reasons, untrusted
+from ansible_collections.warren.load.plugins.module_utils import untrusted
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -346,7 +346,7 @@ def facts_of(text: str) -> frozenset[str]:
 
 def without_ids(text: str) -> ErrorText:
     """Return the text with a placeholder for each id, so that the errors of different services count as one kind."""
-    return ErrorText(failure_reasons.ID.sub("<id>", text), facts_of(text))
+    return ErrorText(re.sub(r"\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b", "<id>", text), facts_of(text))
 
 
 def having(fact: str, errors: Mapping[str, int]) -> dict[str, int]:
