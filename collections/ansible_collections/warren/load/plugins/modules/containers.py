@@ -54,7 +54,7 @@ options:
     type: float
     default: 0
   _try:
-    description: Private to the collection. Pull this image, and start and remove one container of it.
+    description: Private to the collection. Start and remove one container of this image. It is pulled only for that.
     type: str
     version_added: 0.9.0
   _strays:

@@ -211,8 +211,11 @@ def _check_container_specs(
     """Record a wrong reply if a container that should run lacks something that it inherits from its service."""
     ledger = Ledger.read(reporter.journal.path)
     services_by_id = {service.id: service for service in services}
+    services_by_name = {service.name: service for service in services_by_id.values()}
     for container in containers:
         service = services_by_id.get(container.service_id)
+        if service is None and container.service_id not in ledger.by_id:  # else a deleted service had the name
+            service = services_by_name.get(container.service_name)
         if service is None or container.desired_state != "running":
             continue
         if wrong := _uninherited(container, service, ledger.by_id.get(service.id)):
@@ -225,6 +228,7 @@ def _check_container_specs(
 def _uninherited(container: ContainerRecord, service: ServiceRecord, known: Service | None) -> list[Difference]:
     """Compare a container with its service. Its image and environment may be those of an earlier version."""
     expected = fields_of(service, ("resources", "restart_policy"))
+    expected["service_id"] = service.id
     edited_by_others = _is_edited(service) and (known is None or len(known.writes) == 1)
     for name in ("image", "env"):
         is_earlier = known is not None and len(known.writes_of(name)) > 1 and known.may_have_had(container, name)

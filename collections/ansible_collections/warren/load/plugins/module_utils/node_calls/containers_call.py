@@ -147,9 +147,12 @@ def _run_on(address: str, params: dict[str, t.Any], check_mode: bool) -> dict[st
 
 def _try(address: str, image: str, pull_timeout: float) -> dict[str, t.Any]:
     try:
-        if containerd.missing_images(address, [image]):
+        is_missing = containerd.missing_images(address, [image])
+        if is_missing:
             containerd.pull(address, image, pull_timeout)
         containerd.try_container(address, image)
+        if is_missing:  # the worker must still pull it itself
+            containerd.run_ctr(address, "images", "remove", "--sync", image)
     except containerd.ContainerdError as error:
         return {"failed": True, "msg": str(error)}
     return {"changed": False}

@@ -124,7 +124,11 @@ CAUSES = (
         (RECORDS,),
         (ev.replies_were_wrong_about("image", "env", "replicas", "resources", "restart_policy"),),
     ),
-    Cause("missed replies", ("containers", "rollout", PHASE), (ev.replies_were_wrong_about("mode", "replicas"),)),
+    Cause(
+        "missed replies",
+        ("containers", "rollout", PHASE),
+        (ev.replies_were_wrong_about("mode", "replicas", "service_id"),),
+    ),
     Cause(
         "missed replies",
         ("refusals", "workers", "containers", PHASE),

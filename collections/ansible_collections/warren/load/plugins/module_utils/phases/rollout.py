@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import asyncio
+import math
 import time
 import typing as t
 from collections import Counter
@@ -92,6 +93,7 @@ class Rollout:
         bystanders = Ledger.read(self._reporter.journal.path).ids_of(lambda kind: kind.bystander)
         if bystanders.issuperset(service.id for service in services):
             raise ValueError("every service of the run is a bystander, so there is nothing to change")
+        least_gap, closer_at = math.inf, time.monotonic()
         while True:
             await self._retries(self._poll)
             if None in map(size_of, services):
@@ -105,7 +107,10 @@ class Rollout:
                 return [service for service in services if service.id not in bystanders]
             total = pluralize(len(services), "service")
             text = f"{unready_count} of {total} did not have the right number of running containers"
-            if reason := self._reporter.stopped() or self._stall_reason():
+            gap = sum(map(abs, surplus.values()))
+            if gap < least_gap:
+                least_gap, closer_at = gap, self._polled_at
+            if reason := self._reporter.stopped() or self._stall_reason() or self._churn_reason(closer_at):
                 raise ValueError(f"it sent no write, because {text}, and {reason}")
             self._reporter.progress(
                 0, len(services), "rollouts", f"waiting for the containers of {unready_count} of {total}"
@@ -261,10 +266,18 @@ class Rollout:
 
     def _stall_reason(self) -> str | None:
         """Return a reason to give up if no container has changed state for too long, or else None."""
-        # Extend the timeout on a large cluster, where a single pass of Warren's scheduler can take minutes.
-        timeout = max(STANDSTILL, 2 * len(self._records) * self._observer.last_time)
         idle = self._polled_at - self._busy_at
-        return f"no container has changed for {idle:.0f} s" if idle >= timeout else None
+        return f"no container has changed for {idle:.0f} s" if idle >= self._stall_timeout else None
+
+    def _churn_reason(self, closer_at: float) -> str | None:
+        """Return a reason to give up if containers change, but their number has long come no closer to the wanted."""
+        seconds = self._polled_at - closer_at
+        return f"that has not improved for {seconds:.0f} s" if seconds >= self._stall_timeout else None
+
+    @property
+    def _stall_timeout(self) -> float:
+        # It is longer on a large cluster, where a single pass of Warren's scheduler can take minutes.
+        return max(STANDSTILL, 2 * len(self._records) * self._observer.last_time)
 
     async def _pause(self) -> None:
         await self._reporter.pause(max(self._interval, (POLL_INTERVAL_FACTOR - 1) * self._observer.last_time))

@@ -62,7 +62,7 @@ def needs_trial(run: Run) -> bool:
     """Return whether the sandbox's hosts must run a container of its own image before they get a worker."""
     settings = run.settings
     has_own_image = Path(settings["image_archive"]) == _image(run)
-    return has_own_image and settings["pull_before"] and not (run.state.restores or run.check_mode)
+    return has_own_image and not (run.state.restores or run.check_mode)
 
 
 def try_container(run: Run, host: Host) -> None:

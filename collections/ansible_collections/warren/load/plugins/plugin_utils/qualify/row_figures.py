@@ -53,7 +53,8 @@ def _races(runs: Runs) -> str:
 
 
 def _replicas(runs: Runs) -> str:
-    ran = f"{_total(runs, 'await.running')} of {_total(runs, 'await.expected')} ran"
+    expected = _total(runs, "await.expected")
+    ran = f"{min(_total(runs, 'await.running'), expected)} of {expected} ran"
     return f"{ran}, {_total(runs, 'invariants.containers_changed')} replaced or extra"
 
 

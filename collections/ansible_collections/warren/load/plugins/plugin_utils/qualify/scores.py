@@ -124,9 +124,9 @@ def _miss_of_real_worker(part: PartResult) -> Judgement | None:
 
 
 def _parts_of(check: Check, parts: Sequence[PartResult]) -> list[PartResult]:
-    return [
-        part for part in parts if part.name in check.parts and not (check is REAL_WORKER and part.has_hollow_workers)
-    ]
+    if check is REAL_WORKER:
+        parts = [part for part in parts if part.name == WORKER or (part.run and not part.has_hollow_workers)]
+    return [part for part in parts if part.name in check.parts]
 
 
 def _with_figures(row: Score, parts: Sequence[PartResult]) -> Score:
@@ -212,6 +212,8 @@ def _score(
         return Score(check, FAILED, miss_text(failure[1]), failure[0], judgement=target)
     if check is LEAKS:
         return _leak_score(check_parts)
+    if check is REAL_WORKER and not check_parts and all(part.name != WORKER for part in plan.parts):
+        return Score(check, NOT_TESTED, plan.obstacles.get(WORKER, "no part had a real worker"))
     if obstacle := _obstacle(check, plan):
         return Score(check, NOT_TESTED, obstacle)
     gaps = [(part, _gap(check, part)) for part in check_parts]
@@ -280,8 +282,6 @@ def outage_too_short(parts: Sequence[PartResult]) -> str:
 
 def _obstacle(check: Check, plan: Qualification) -> str:
     """Return why no part can test the check here, or ""."""
-    if check is REAL_WORKER:
-        return plan.obstacles.get(WORKER, "")
     if all(name in plan.obstacles for name in check.parts):
         return plan.obstacles[OUTAGE if check is WRITES else check.parts[0]]
     return plan.obstacles.get(UPDATE, "") if check is UPDATES else ""

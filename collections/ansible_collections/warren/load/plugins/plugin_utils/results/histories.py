@@ -160,7 +160,11 @@ def _worker_errors(nodes: set[str], measurements: Measurements) -> Iterator[Entr
         for name in sorted(nodes.intersection(texts_at(reason, "processes")))[:1]:
             yield {"worker": name, "text": reason["text"], "count": reason["count"]}
     for row in worker_rows(tree_at(measurements, "resources")):
-        if row["name"] in nodes and text_at(row, "log.first_error"):
+        if (
+            row["name"] in nodes
+            and text_at(row, "log.first_error")
+            and not rows_at(measurements, "failed_starts.reasons")
+        ):
             yield {"worker": row["name"], "text": text_at(row, "log.first_error"), "count": None}
     if not rows_at(measurements, "faults.faults"):  # a fault makes the workers' calls fail
         for text, count in Counter(counts_at(measurements, "hollow.errors")).most_common(1):

@@ -233,8 +233,8 @@ def resetting_the_image(old, new):
         (DeletesLater, "After DeleteService of wl-.*, GetService still found it"),
         (
             storing(lambda _old, new: without(new, "resources", "health_check", "ports")),
-            r"After CreateService of .*, GetService returned resources.cpu_shares 0 instead of 1\d\d, and "
-            "health_check.type 0 instead of 2, and ports.length 0 instead of 2",
+            r"(After )?CreateService of .* returned resources.cpu_shares 0 instead of 1\d\d, and "
+            "health_check.type HTTP instead of EXEC, and ports.length 0 instead of 2",
         ),
         (
             storing(lambda old, new: without(new, "env") if old and old["image"] != new["image"] else new),

@@ -261,3 +261,13 @@ def test_a_container_inherits_from_its_updated_service(run_steps, spoil, text):
 
     (wrong,) = wrong_replies(run_steps, warren, before_cleanup=spoil_one)
     assert f" with {text} instead of " in wrong
+
+
+def test_a_container_with_our_service_s_name_and_another_id_is_a_wrong_reply(run_steps):
+    warren = Warren()
+
+    def file_under_the_name():
+        service = next(iter(warren.services.values()))
+        warren.add_container(service).service_id = service.name
+
+    assert "service_id" in wrong_replies(run_steps, warren, before_cleanup=file_under_the_name)[0]
