@@ -363,6 +363,8 @@ _RULES: dict[str, Callable[[_Planned], Terms | bool]] = {
     "workers-back": _workers_return,
     "worker-spread": lambda plan: plan.has("await"),
     "request-rate": lambda plan: plan.has("throughput"),
+    # A build may delete the record of an ended container before a poll sees its state.
+    "exit-states": lambda _plan: False,
     # Not every build publishes these histograms.
     **dict.fromkeys(("raft-apply-p99", "reconciliation-p99"), lambda _plan: False),
 }
