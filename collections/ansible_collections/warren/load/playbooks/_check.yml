@@ -20,11 +20,11 @@
       block:
         - name: Check that no option leaves out the load
           warren.load.new_run:
-            results_dir: "{{ warren_load_results_dir | default(omit, true) }}"
+            results_dir: "{{ lookup('warren.load._setting', 'results_dir', new_run=true) | default(omit, true) }}"
         - &begin_junit
           name: Write a pending JUnit report
           warren.load._begin_junit:
-            results_dir: "{{ warren_load_results_dir | default(omit, true) }}"
+            results_dir: "{{ lookup('warren.load._setting', 'results_dir') | default(omit, true) }}"
           register: load_junit
       rescue:
         - *begin_junit

@@ -254,6 +254,7 @@ def _series(kind: str, cluster: Settings, runs: int | None, identity: dict[str, 
         return Series.new(home, kind, runs, cluster["seed"], identity)
     series = Series.find(home, kind, cluster["resume"])
     series.given_runs = runs or series.given_runs
+    series.attempts = series.without_crashed_parts()
     return series
 
 
@@ -321,9 +322,12 @@ def _launcher(
     display.say(f"to continue after an interruption, add -e resume={series.folder.name}")
     with _lock_series(series, display) as lock, contextlib.closing(display), Supervisors[Progress]() as supervisors:
         own_cluster = series.kind != "repeat" or disposable
-        yield Launcher(
+        launcher = Launcher(
             playbook, series.folder, arguments, inherited | variables, own_cluster, display, lock, supervisors
         )
+        farewell = f"interrupted. The cleanup is still running, and writes to {display_path(series.folder / 'logs')}"
+        with display.unless_completed(farewell) if series.method != SIDE_BY_SIDE else contextlib.nullcontext():
+            yield dataclasses.replace(launcher, inventory=children.inventory if children else "")
 
 
 @contextlib.contextmanager
@@ -340,7 +344,7 @@ def _lock_series(series: Series, display: SeriesDisplay) -> Iterator[int]:
             display.say(f"waiting: {display_path(series.folder)} is still running or cleaning up")
             fcntl.flock(lock, fcntl.LOCK_EX)
         stored = Series.find(series.folder.parent, series.kind, str(series.folder))
-        series.attempts, series.overlap = stored.attempts, stored.overlap
+        series.attempts, series.overlap = stored.without_crashed_parts(), stored.overlap
         yield lock
     finally:
         os.close(lock)

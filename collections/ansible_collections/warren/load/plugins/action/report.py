@@ -11,12 +11,11 @@ import zlib
 from collections.abc import Mapping
 from pathlib import Path
 
-from ansible import context
 from ansible.errors import AnsibleError
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
-from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat, command_line
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line
 from ansible_collections.warren.load.plugins.plugin_utils._run import unfinished
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import ReportOptions, assemble
@@ -63,7 +62,7 @@ class ActionModule(ControllerAction):
         environment = {"program": None, "hosts": [], **options["environment"]}
         options["environment"] = {**environment, "controller": describe_controller()}
         secrets = collect_secrets(task_vars, self._templar.template)
-        inventory = context.CLIARGS.get("inventory") or ()
+        inventory = command_line.inventory_sources()
         if not self.of_killed and (command := record(inventory, ansible_compat.load_extra_vars(self._loader))):
             options["run"] = {"command": command, **options["run"]}
         problem = ""

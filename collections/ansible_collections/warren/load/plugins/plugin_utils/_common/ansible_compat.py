@@ -301,7 +301,7 @@ def raw_host_vars(hostvars: Mapping[str, Variables], host: str) -> tuple[Variabl
     with _needed_to("read the variables of hosts"):
         hosts = t.cast("HostVars", hostvars)
         raw = hosts.raw_get(host)
-        return raw, Templar(loader=hosts._loader, variables=raw).template
+        return raw, Templar(loader=hosts._loader, variables={**raw, "hostvars": hosts}).template
 
 
 def inventory_variables(hostvars: Mapping[str, Variables], host: str) -> dict[str, object]:

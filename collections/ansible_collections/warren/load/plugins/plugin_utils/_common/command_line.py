@@ -21,6 +21,7 @@ from .shell import INHERITED, Command, shell
 from .wording import display_path
 
 _PARENT = "_WARREN_LOAD_PARENT"  # the environment variable in which a child playbook finds what the user typed
+_INVENTORY = "_WARREN_LOAD_INVENTORY"
 FROM_PARENT = "_load_from_parent"  # in a run of a series, the names of the variables that the series has given it
 # Maps the keys of Ansible's parsed arguments to the corresponding command-line flags.
 _OPTIONS = {
@@ -69,10 +70,17 @@ def prompts_of(options: Mapping[str, object]) -> list[str]:
     return [flag for key, flag in _PROMPTS.items() if options.get(key)]
 
 
+def inventory_sources() -> list[str]:
+    """Return the sources of the user's inventory. A run of a series reads a pipe, so it names those of its parent."""
+    sources = [str(source) for source in context.CLIARGS.get("inventory") or ()]
+    is_handed_over = any(source.endswith("/inventory-of-the-parent") for source in sources)
+    return json.loads(os.environ.get(_INVENTORY, "[]")) if is_handed_over else sources
+
+
 def typed() -> Command:
     """Return the command that started this playbook."""
     options = dict(context.CLIARGS)
-    inventory = list(options.get("inventory") or ())
+    inventory = inventory_sources()
     if inventory == constants.DEFAULT_HOST_LIST and "ANSIBLE_INVENTORY" not in os.environ:
         inventory = []
     variables: dict[str, object] = {}
@@ -142,6 +150,7 @@ def for_child() -> dict[str, str]:
     """Return the environment variables that make a child playbook print commands for our caller."""
     return {
         INHERITED: json.dumps(dataclasses.asdict(shell())),
+        _INVENTORY: json.dumps(inventory_sources()),
         _PARENT: json.dumps(dataclasses.asdict(typed().without_secrets())),
     }
 

@@ -43,6 +43,7 @@ def check(run: Run, host: Host) -> None:
             "settings": record["settings"],
             "digests": record["digests"],
             "explicit_defaults": record["explicit_defaults"],
+            "groups": record["groups"],
         }
         for warning in _no_effect_warnings(run, scenario):
             host.warn(warning)

@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import identity, 
 from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import (
     DataLoader,
     load_extra_vars,
+    raw_host_vars,
 )
 from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import FROM_PARENT
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION, caller_folder, results_home
@@ -24,11 +25,12 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.variables impo
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import fault_steps, scenario_files
 from ansible_collections.warren.load.plugins.plugin_utils.settings import (
     cluster_facts,
+    evaluation,
     former_state,
     sandbox_network,
     services_file,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SHORT_NAMES
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SHORT_NAMES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import SANDBOX_RANGE, Surroundings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import RunningNode, Settings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
@@ -119,11 +121,19 @@ class OneHost(Mapping[str, object]):
                 _found_once_cache[self._host, name] = self._host_vars[self._host][name]
             return _found_once_cache[self._host, name]
         if name not in CONSTANT_VARIABLES:
-            return self._host_vars[self._host][name]
+            return self._read([name])[name] if name.startswith(PREFIX) else self._host_vars[self._host][name]
         if self._host not in _settled_cache:
-            variables = self._host_vars[self._host]
-            _settled_cache[self._host] = {key: variables[key] for key in CONSTANT_VARIABLES if key in variables}
+            _settled_cache[self._host] = self._read(CONSTANT_VARIABLES)
         return _settled_cache[self._host][name]
+
+    def _read(self, names: t.Iterable[str]) -> dict[str, object]:
+        """Return the values of those of the variables that the host has."""
+        raw, template = raw_host_vars(self._host_vars, self._host)
+        return {
+            name: evaluation.evaluate(name, raw, template) if name.startswith(PREFIX) else template(raw[name])
+            for name in names
+            if name in raw
+        }
 
     def __iter__(self) -> t.Iterator[str]:
         return iter(self._host_vars[self._host])

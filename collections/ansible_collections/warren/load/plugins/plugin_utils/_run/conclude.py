@@ -112,6 +112,7 @@ def _report(run: Run, host: Host, outcome: Outcome) -> None:
             "profiling": settings["profile"],
             **({"settings": checked["settings"], "digests": checked["digests"]} if checked else {}),
             **({"explicit_defaults": explicit} if checked and (explicit := checked.get("explicit_defaults")) else {}),
+            **({"groups": checked["groups"]} if checked and "groups" in checked else {}),
         },
         "environment": {
             "program": outcome.program,

@@ -23,6 +23,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import scenario_files
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS, SHORT_NAMES
+from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import HOLLOW_GROUP
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import (
     host_settings,
     public_variables,
@@ -32,6 +33,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.values import
 
 from . import cluster_lookup
 
+GROUPS = ("managers", "workers", HOLLOW_GROUP)
 DIGESTED = ("services_file", "scenario_file", "objectives_file")
 # These settings are recorded as absolute paths.
 PATHS = ("binary", "wheels", "image_archive", "services_file", "objectives_file", "results_dir")
@@ -45,6 +47,7 @@ def settings_and_digests(
     """Return the settings and the file checksums to record in a run's results, as ``{settings, digests}``.
 
     ``explicit_defaults`` has the settings that were given their declared default, which may not be the one in effect.
+    ``groups`` has the hosts of the cluster's groups.
     ``variables`` and ``cluster`` (the result of the `cluster` lookup) must both come from the load generator.
     """
     scenario = cluster_lookup.scenario(variables, templar, loader)
@@ -72,7 +75,8 @@ def settings_and_digests(
     ):
         settings |= node_overrides(host, settings_of(host), generator_settings)
     explicit_defaults = [name for name in SETTINGS if public.is_from_user(name) and name not in settings]
-    return {"settings": settings, "digests": digests, "explicit_defaults": explicit_defaults}
+    groups = {name: list(hosts) for name, hosts in magic_variables(variables)["groups"].items() if name in GROUPS}
+    return {"settings": settings, "digests": digests, "explicit_defaults": explicit_defaults, "groups": groups}
 
 
 def given_values(run: Mapping[str, t.Any]) -> dict[str, object]:

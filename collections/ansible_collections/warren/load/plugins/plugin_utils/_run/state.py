@@ -54,6 +54,7 @@ class CheckedInputs(t.TypedDict):
     settings: dict[str, object]
     digests: dict[str, str]
     explicit_defaults: t.NotRequired[list[str]]
+    groups: t.NotRequired[dict[str, list[str]]]
 
 
 class Identity(t.TypedDict):

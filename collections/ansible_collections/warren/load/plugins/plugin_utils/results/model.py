@@ -114,6 +114,7 @@ class RunInfo(t.TypedDict):
     settings: t.NotRequired[dict[str, object]]
     digests: t.NotRequired[dict[str, str]]
     explicit_defaults: t.NotRequired[list[str]]
+    groups: t.NotRequired[dict[str, list[str]]]
     command: t.NotRequired[Command]
 
 

@@ -70,7 +70,9 @@ def _collect_texts(value: object, texts: list[str]) -> None:
     elif isinstance(value, (list, tuple)):
         for entry in value:
             _collect_texts(entry, texts)
-    elif isinstance(value, str) or (isinstance(value, int) and is_distinctive(str(value))):
+    elif isinstance(value, str):
+        texts.append(value)  # with Ansible's tags, so that a vaulted value can be passed on encrypted
+    elif isinstance(value, int) and is_distinctive(str(value)):
         texts.append(str(value))
 
 

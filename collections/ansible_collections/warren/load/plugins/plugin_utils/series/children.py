@@ -3,8 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What the child runs of a series get from their parent, and whether they ran with it. PRIVATE to the collection.
 
-Each run is given the settings that the inventory and `-e` would not pass on. Afterwards, its recorded settings are
-compared with the plan.
+Each run gets the parent's hosts and settings. Afterwards, what it has recorded is compared with the plan.
 """
 
 from __future__ import annotations
@@ -45,15 +44,15 @@ class Children:
         self, cluster: Settings, play_vars: Variables, lookup_context: tuple[Variables, Templar, DataLoader]
     ) -> None:
         self._parent_vars, self._templar, self._loader = lookup_context
-        if not cluster["sandbox"]:  # each run adds the sandbox's hosts itself
-            inheritance.check_hosts(self._parent_vars)
         typed = load_extra_vars(self._loader)
-        missing = inheritance.missing_variables(self._parent_vars, play_vars, self._loader)
-        self._extra_var_settings = set(map(setting_of, [*typed, *missing]))
         self.arguments = launch.inherited_arguments(context.CLIARGS)
+        handover = inheritance.Handover(self._parent_vars, play_vars, self._loader)
+        self._groups = handover.groups
+        self._extra_var_settings = set(map(setting_of, [*typed, *handover.extra_vars]))
+        self.inventory = inheritance.to_yaml(handover.inventory)
         self.variables = {
             **launch.streamed_variables(context.CLIARGS, typed),
-            **missing,
+            **handover.extra_vars,
             "_load_secrets": find_secret_values(self._parent_vars, self._templar.template),  # for the run to mask
         }
         if cluster["resume"]:  # a run must not take the `resume` of its series for its own
@@ -64,7 +63,7 @@ class Children:
         return planned_variables(playbook, {**self._parent_vars, **variables})
 
     def mismatch(self, playbook: str, variables: Variables, results: Results) -> str:
-        """Return an error if a run's recorded settings are not the planned ones, or else ""."""
+        """Return an error if a run's recorded settings or hosts are not the planned ones, or else ""."""
         lookup_context = (self.plan(playbook, variables), self._templar, self._loader)
         planned = recorded.settings_and_digests(*lookup_context, cluster_lookup.derive(*lookup_context))
         forced = self._extra_var_settings | set(map(setting_of, variables))
@@ -74,6 +73,14 @@ class Children:
             # An extra variable hides the values of single hosts. Another playbook may set the other settings itself.
             if (name.partition("@")[0] not in forced if "@" in name else playbook == SCENARIO or name in forced)
         ]
+        lost += self._lost_hosts(results)
         if not lost:
             return ""
-        return f"The run did not have the planned {all_of(lost)}: run again, and leave the inventory and files alone."
+        return f"The run did not have the planned {all_of(lost)}: run again, and leave the files of its settings alone."
+
+    def _lost_hosts(self, results: Results) -> list[str]:
+        """Return the groups that lacked a host in a run. It may have more, such as those of a sandbox."""
+        groups = results["run"].get("groups")
+        if groups is None:  # it was refused before it recorded any
+            return []
+        return [name for name in recorded.GROUPS if not set(self._groups.get(name, ())) <= set(groups.get(name, ()))]

@@ -6,9 +6,15 @@
 
 from __future__ import annotations
 
+import atexit
+import contextlib
 import dataclasses
+import sys
 import time
+from collections.abc import Iterator
+from pathlib import Path
 
+from ansible import constants
 from ansible.utils.display import Display
 
 from ansible_collections.warren.load.plugins.module_utils.units import clock
@@ -22,6 +28,16 @@ from .driver import PART, Progress
 PROGRESS_INTERVAL = 120  # seconds without output before a progress line is printed, when the output is not a terminal
 PART_WIDTH = 12  # columns for the name of a part
 _STEPS = (*PHASES, "cleanup")  # a run's progress lines have one of these in their first column
+
+
+def _last_words() -> Path:
+    return Path(constants.DEFAULT_LOCAL_TMP, "warren-load-last-words")
+
+
+@atexit.register
+def _print_last_words() -> None:
+    with contextlib.suppress(OSError):
+        sys.stderr.write(_last_words().read_text(encoding="utf-8"))
 
 
 @dataclasses.dataclass
@@ -46,6 +62,19 @@ class SeriesDisplay:
 
     def say(self, text: str) -> None:
         self._display.display(f"{self._name:<{NAME_WIDTH}} {clean(text)}")
+
+    @contextlib.contextmanager
+    def unless_completed(self, text: str) -> Iterator[None]:
+        """Have ansible-playbook print the text when it exits, if Ctrl-C ends the block.
+
+        A worker can print only through that process, which stops listening at once.
+        """
+        with contextlib.suppress(OSError):
+            _last_words().write_text(f"{self._name:<{NAME_WIDTH}} {clean(text)}\n", encoding="utf-8")
+        try:
+            yield
+        finally:
+            _last_words().unlink(missing_ok=True)
 
     def on_output(self, progress: Progress, line: str) -> None:
         """Update the progress display from a line of the run's output.

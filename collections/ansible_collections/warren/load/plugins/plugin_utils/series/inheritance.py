@@ -1,34 +1,42 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find the settings that a child run would not get from the inventory and -e. PRIVATE to the collection.
+"""Hand the parent's hosts over to the runs of a series, as an inventory. PRIVATE to the collection.
 
-Those are the `vars` of the user's imports, the facts of their earlier plays, and templates that use either.
+Settings and connection variables get the value that they have in the parent, whatever their source. The inventory's
+other variables are passed on as they are, because the user's tasks and the roles' options may need them.
 """
 
 from __future__ import annotations
 
 import typing as t
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 
 import yaml
+from ansible import constants
 from ansible.errors import AnsibleError
-from ansible.template import Templar
+from ansible.template import Templar, is_trusted_as_template
 
-from ansible_collections.warren.load.plugins.module_utils.units import truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
-from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
-from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX
-from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import HOLLOW_GROUP
-from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import PYTHON
-from ansible_collections.warren.load.plugins.plugin_utils.settings.unused import PER_NODE_SETTINGS
+from ansible_collections.warren.load.plugins.plugin_utils.settings import evaluation
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SHORT_NAMES
+from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import SANDBOX_RANGE
 
 if t.TYPE_CHECKING:
+    from collections.abc import Collection
+
     from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader
 
-_PER_NODE = {PREFIX + name for name in (*PER_NODE_SETTINGS, "binary")}
-_UNRESOLVED = object()  # the value of a template that may need the facts of a later play
+# The host variable with the values of the templates given with -e, if they differ between the hosts.
+_EVALUATED = "_load_evaluated"
+_CONNECTION_VARIABLES = {name for names in constants.MAGIC_VARIABLE_MAPPING.values() for name in names}
+# Each playbook sets these itself. The inventory's file and folder are kept, because a template may refer to them.
+_MAGIC = {
+    *constants.INTERNAL_STATIC_VARS - {"inventory_dir", "inventory_file"},
+    *("omit", "vars", "environment", "ansible_check_mode", "ansible_local"),
+    *("ansible_failed_task", "ansible_failed_result"),
+}
 
 
 class Untemplated(t.NamedTuple):
@@ -37,75 +45,117 @@ class Untemplated(t.NamedTuple):
     value: object
 
 
+class OwnTemplate(str):
+    """A template of ours, which stands for a variable that the user gave with -e."""
+
+    __slots__ = ()
+
+
 class _Host:
-    """The variables of a host in this playbook, and those that it would have in a child."""
+    """What a host hands over. ``evaluated`` has its settings and connection variables, ``others`` the rest."""
 
     def __init__(self, hostvars: Mapping[str, Variables], name: str, play_vars: Variables, loader: DataLoader) -> None:
-        raw, extra_vars = ansible_compat.raw_host_vars(hostvars, name)[0], ansible_compat.load_extra_vars(loader)
-        self.inherited = ansible_compat.inventory_variables(hostvars, name) | extra_vars
-        overriding = {key: raw[key] for key in raw if key in extra_vars or key not in self.inherited}
-        self.variables = {**raw, **play_vars, **overriding}
-        self._hostvars, self._loader = hostvars, loader
+        raw, typed = ansible_compat.raw_host_vars(hostvars, name)[0], ansible_compat.load_extra_vars(loader)
+        from_inventory = ansible_compat.inventory_variables(hostvars, name)
+        # A play's variables outrank the inventory's, but not facts or -e.
+        self._scope = {**raw, **play_vars, **{key: raw[key] for key in raw if key not in from_inventory}}
+        self._template = Templar(loader, {**self._scope, "hostvars": hostvars}).template
+        self._facts = t.cast("Collection[str]", raw.get("ansible_facts", ()))
+        self.is_namespace = SANDBOX_RANGE in raw
+        self.above_inventory = {key for key in self._scope if key in play_vars or key not in from_inventory}
+        # The child gets the same -e, so only its templates need a value.
+        constant = {key for key in typed if not _has_template(typed[key])}
+        names = [key for key in self._scope if key not in constant and self._is_evaluated(key, typed)]
+        self.evaluated = {key: self._value(key) for key in names}
+        self.others = {key: Untemplated(value) for key, value in from_inventory.items() if not self._is_ansible_s(key)}
 
-    def value(self, name: str, scope: Variables) -> object:
-        if name not in scope:
-            return None
+    def _is_ansible_s(self, name: str) -> bool:
+        is_fact = name.startswith("ansible_") and name.removeprefix("ansible_") in self._facts
+        return name in _MAGIC or (is_fact and name not in _CONNECTION_VARIABLES)
+
+    def _is_evaluated(self, name: str, typed: Variables) -> bool:
+        is_setting = name.startswith(PREFIX) or (name in SHORT_NAMES and name in typed)
+        return is_setting or (name.startswith("ansible_") and not self._is_ansible_s(name))
+
+    def _value(self, name: str) -> object:
         try:
-            return Templar(self._loader, {**scope, "hostvars": self._hostvars}).template(scope[name])
-        except AnsibleError:
-            return _UNRESOLVED
+            if name.startswith("ansible_"):
+                return self._template(self._scope[name])
+            return evaluation.evaluate(name, self._scope, self._template)
+        except AnsibleError:  # it may need the facts of a later play
+            return Untemplated(self._scope[name])
 
 
-def missing_variables(variables: Variables, play_vars: Variables, loader: DataLoader) -> dict[str, object]:
-    """Return what a child needs as extra variables to have this playbook's settings and connection variables.
+class Handover:
+    """The ``inventory`` and the ``extra_vars`` of a child run. ``variables`` are those of the parent's task."""
 
-    ``variables`` are the generator's. Raises ResultsError if extra variables cannot express a setting.
-    """
-    magic = magic_variables(variables)
-    groups = (magic["groups"].get(group, ()) for group in ("generators", "managers", "workers", HOLLOW_GROUP))
-    names = dict.fromkeys(name for group in groups for name in group)
-    hosts = [_Host(magic["hostvars"], name, play_vars, loader) for name in names]
-    connection_names = {name for name in play_vars if name.startswith("ansible_")}
-    settings = {name for host in hosts for name in host.variables if name.startswith(PREFIX)}
-    missing = {}
-    for name in sorted(settings | connection_names):
-        readers = [
-            host for host in (hosts if name in _PER_NODE | connection_names else hosts[:1]) if name in host.variables
-        ]
-        parent_values = [host.value(name, host.variables) for host in readers]
-        if parent_values != [host.value(name, host.inherited) for host in readers]:
-            missing[name] = _extra_variable(name, readers, parent_values, play_vars)
-    if missing.get(PYTHON, magic["ansible_playbook_python"]) != magic["ansible_playbook_python"]:
-        raise _refusal(PYTHON, "it would also replace the load engine's Python")
-    return missing
+    def __init__(self, variables: Variables, play_vars: Variables, loader: DataLoader) -> None:
+        magic = magic_variables(variables)
+        helper_groups = [name for name in magic["groups"] if name.startswith(PREFIX)]
+        helpers = {host for name in helper_groups for host in magic["groups"][name]} - {
+            *magic["groups"]["generators"][:1]
+        }
+        hosts = {
+            name: _Host(magic["hostvars"], name, play_vars, loader)
+            for name in magic["groups"]["all"]
+            if name not in helpers or name in _nodes(magic["groups"])
+        }
+        # Each run adds the helpers and the namespace hosts that it needs.
+        self._hosts = {name: host for name, host in hosts.items() if not host.is_namespace}
+        self._controller = hosts.get("localhost") or _Host(magic["hostvars"], "localhost", play_vars, loader)
+        self.groups = {
+            group: [name for name in names if name in self._hosts]
+            for group, names in magic["groups"].items()
+            if group not in ("all", "ungrouped", *helper_groups)
+        }
+        self._typed = ansible_compat.load_extra_vars(loader).keys() & self._controller.evaluated.keys()
+        self.extra_vars = self._extra_vars()
+
+    def _extra_vars(self) -> dict[str, object]:
+        """Return the variables that outrank a playbook's own in the parent, and must therefore do so in the child."""
+        hosts, extra_vars = list(self._hosts.values()), {}
+        for name, value in hosts[0].evaluated.items():
+            is_uniform = all(name in host.evaluated and host.evaluated[name] == value for host in hosts)
+            outranks = name.startswith(PREFIX) and all(name in host.above_inventory for host in hosts)
+            if is_uniform and (outranks or name in self._typed):
+                extra_vars[name] = value
+            elif name in self._typed:
+                extra_vars[name] = OwnTemplate(f"{{{{ {_EVALUATED}.{name} }}}}")
+        return extra_vars
+
+    @property
+    def inventory(self) -> dict[str, object]:
+        hosts = {name: self._variables_of(host) for name, host in self._hosts.items()}
+        # These reach the controller, and the hosts that a run adds.
+        common = {
+            name: value
+            for name, value in self._variables_of(self._controller).items()
+            if not name.startswith(("ansible_", "inventory_"))
+            and all(name in variables for variables in hosts.values())
+        }
+        children = {group: {"hosts": dict.fromkeys(names)} for group, names in self.groups.items()}
+        return {"all": {"hosts": hosts, "vars": common, "children": children}}
+
+    def _variables_of(self, host: _Host) -> dict[str, object]:
+        typed = {name: host.evaluated[name] for name in self._typed}
+        untyped = {name: value for name, value in host.evaluated.items() if name not in typed}
+        return {**host.others, **untyped, **({_EVALUATED: typed} if typed else {})}
 
 
-def _extra_variable(name: str, hosts: Sequence[_Host], parent_values: Sequence[object], play_vars: Variables) -> object:
-    if parent_values[0] is not _UNRESOLVED and all(value == parent_values[0] for value in parent_values):
-        return parent_values[0]
-    if name in play_vars and parent_values == [
-        host.value(name, {**host.inherited, name: play_vars[name]}) for host in hosts
-    ]:
-        return Untemplated(play_vars[name])
-    raise _refusal(name, "your playbook gives it a different value on each host")
+def _nodes(groups: Mapping[str, Collection[str]]) -> set[str]:
+    return {*groups.get("managers", ()), *groups.get("workers", ())}
 
 
-def _refusal(name: str, reason: str) -> ResultsError:
-    return ResultsError(f"{name} cannot be passed on to the runs, because {reason}: set it in the inventory.")
+def _has_template(value: object) -> bool:
+    if isinstance(value, Mapping):
+        return any(map(_has_template, value.values()))
+    if isinstance(value, (list, tuple)):
+        return any(map(_has_template, value))
+    return isinstance(value, str) and not ansible_compat.ciphertext_of(value) and _looks_like_a_template(value)
 
 
-def check_hosts(variables: Variables) -> None:
-    """Raise ResultsError if an earlier play has added managers or workers, which a child's inventory would lack."""
-    magic = magic_variables(variables)
-    hosts = dict.fromkeys(
-        host for group in ("managers", "workers", HOLLOW_GROUP) for host in magic["groups"].get(group, ())
-    )
-    raw = {host: ansible_compat.raw_host_vars(magic["hostvars"], host)[0] for host in hosts}
-    if added := [host for host in hosts if raw[host].get("inventory_file", "") is None]:
-        raise ResultsError(
-            f"The runs cannot get the hosts that your playbook has added ({truncate_list(added, 3)}): list them in an "
-            "inventory."
-        )
+def _looks_like_a_template(text: str) -> bool:
+    return any(opener in text for opener in ("{{", "{%", "{#"))
 
 
 class _Dumper(yaml.SafeDumper):
@@ -121,8 +171,8 @@ _Dumper.add_representer(_Tagged, lambda dumper, value: dumper.represent_scalar(v
 
 
 def to_yaml(variables: Variables) -> str:
-    """Return a file for -e. Vaulted values stay encrypted, and only an ``Untemplated`` is templated again."""
-    return yaml.dump(_plain(variables, is_final=True), Dumper=_Dumper)
+    """Return a file for Ansible. Vaulted values stay encrypted, and only an ``Untemplated`` is templated again."""
+    return yaml.dump(_plain(variables, is_final=True), Dumper=_Dumper, sort_keys=False)
 
 
 def _plain(value: object, *, is_final: bool) -> object:
@@ -131,12 +181,14 @@ def _plain(value: object, *, is_final: bool) -> object:
     if ciphertext := ansible_compat.ciphertext_of(value):
         return _Tagged("!vault", ciphertext)
     if isinstance(value, Mapping):
-        return {_plain(key, is_final=False): _plain(item, is_final=is_final) for key, item in value.items()}
+        return {_plain(key, is_final=True): _plain(item, is_final=is_final) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
         return [_plain(item, is_final=is_final) for item in value]
     if value is None or isinstance(value, bool):
         return value
     if isinstance(value, (int, float)):
         return int(value) if isinstance(value, int) else float(value)
+    # A text that the parent would not template, such as a cloud's tag, must stay text.
+    is_template = isinstance(value, OwnTemplate) or (not is_final and is_trusted_as_template(value))
     text = "".join(str(value))  # without Ansible's data tags
-    return _Tagged("!unsafe", text) if is_final and any(opener in text for opener in ("{{", "{%", "{#")) else text
+    return _Tagged("!unsafe", text) if _looks_like_a_template(text) and not is_template else text

@@ -31,7 +31,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
 from . import supervisor
-from .inheritance import Untemplated, to_yaml
+from .inheritance import OwnTemplate, Untemplated, to_yaml
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping, Sequence
@@ -46,28 +46,29 @@ _PROMPTS = {
     "ask_pass": "--connection-password-file",
     "become_ask_pass": "--become-password-file",
 }
-_PASSWORD_FILES = ("vault_ids", "vault_password_files", "connection_password_file", "become_password_file")
+_VAULT_PROMPTS = ("prompt", "prompt_ask_vault_pass")
+_PASSWORD_FILES = ("vault_password_files", "connection_password_file", "become_password_file")
 
 
 def inherited_arguments(options: Mapping[str, object]) -> list[str]:
-    """Return the command-line arguments that give a child run the parent's inventory, credentials and variables.
+    """Return the command-line arguments that give a child run the parent's credentials and variables.
 
     Raises ResultsError if an option would prompt the user, for example for a password.
     """
     alternatives = [option for key, option in _PROMPTS.items() if options.get(key)]
-    alternatives += [
-        "--vault-id NAME@FILE" for vault in texts_at(options, "vault_ids") if vault.rpartition("@")[2] == "prompt"
-    ]
+    vault_ids = [*texts_at(options, "vault_ids"), *constants.DEFAULT_VAULT_IDENTITY_LIST]
+    alternatives += ["--vault-id NAME@FILE" for vault in vault_ids if vault.rpartition("@")[2] in _VAULT_PROMPTS]
     if alternatives:
         raise ResultsError(
             f"Each run is a new ansible-playbook, which cannot ask for a password: use {alternatives[0]}."
         )
+    files = [*vault_ids, *filter(None, [constants.DEFAULT_VAULT_PASSWORD_FILE])]
     for key in _PASSWORD_FILES:
-        files = [options[key]] if isinstance(options.get(key), str) else texts_at(options, key)
-        if stream := next((name for name in map(str, files) if _is_stream(name.rpartition("@")[2])), ""):
-            raise ResultsError(f"Each run reads the password again, but {stream} can be read only once: give a file.")
+        files += [options[key]] if isinstance(options.get(key), str) else texts_at(options, key)
+    if stream := next((name for name in map(str, files) if _is_stream(name.rpartition("@")[2])), None):
+        raise ResultsError(f"Each run reads the password again, but {stream} can be read only once: give a file.")
     extra_vars = [argument for argument in texts_at(options, "extra_vars") if not _is_streamed(argument)]
-    return options_of({**options, "extra_vars": extra_vars})
+    return options_of({**options, "extra_vars": extra_vars, "inventory": None})
 
 
 def streamed_variables(options: Mapping[str, object], extra_vars: Mapping[str, object]) -> dict[str, object]:
@@ -131,7 +132,12 @@ class Supervisors(contextlib.ExitStack, t.Generic[Key]):
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
-            env={**environment, **for_child(), "ANSIBLE_COLLECTIONS_PATH": os.pathsep.join(collections)},
+            env={
+                **environment,
+                **for_child(),
+                "ANSIBLE_COLLECTIONS_PATH": os.pathsep.join(collections),
+                "ANSIBLE_INVENTORY_ENABLED": ",".join(dict.fromkeys([*constants.INVENTORY_ENABLED, "yaml"])),
+            },
             pass_fds=keep_open_fds,
             start_new_session=True,
         )
@@ -165,12 +171,20 @@ class Supervisors(contextlib.ExitStack, t.Generic[Key]):
 
 
 def new_job(
-    playbook: str, arguments: list[str], variables: dict[str, object], log: Path, *, own_cluster: bool = False
+    playbook: str,
+    arguments: list[str],
+    variables: dict[str, object],
+    log: Path,
+    *,
+    own_cluster: bool = False,
+    inventory: str = "",
 ) -> supervisor.Job:
+    from_parent = [name for name, value in variables.items() if not isinstance(value, OwnTemplate)]
     return supervisor.Job(
+        inventory=inventory,
         playbook=playbook,
         arguments=arguments,
-        variables=to_yaml(variables | {FROM_PARENT: list(variables)}),
+        variables=to_yaml(variables | {FROM_PARENT: from_parent}),
         log=str(log),
         own_cluster=own_cluster,
         collections=constants.COLLECTIONS_PATHS,
@@ -194,6 +208,7 @@ class Launcher:
     supervisors: Supervisors[Progress]
     by_side: Mapping[str, Mapping[str, object]] = dataclasses.field(default_factory=dict)
     isolations: Mapping[str, Isolation] = dataclasses.field(default_factory=dict)
+    inventory: str = ""
 
     def start(self, specs: list[RunSpec], progress: Progress) -> None:
         side, variables, log = specs[0]
@@ -215,4 +230,11 @@ class Launcher:
                 self.display.say(f"the cleanup failed: see {display_path(Path(job['log']))}")
 
     def _job(self, playbook: str, variables: dict[str, object], log: Path) -> supervisor.Job:
-        return new_job(playbook, self.arguments, self.variables | variables, log, own_cluster=self.own_cluster)
+        return new_job(
+            playbook,
+            self.arguments,
+            self.variables | variables,
+            log,
+            own_cluster=self.own_cluster,
+            inventory=self.inventory,
+        )

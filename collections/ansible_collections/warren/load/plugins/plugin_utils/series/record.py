@@ -20,6 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.run_folders im
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     ResultsError,
     encode,
+    load,
     point_latest,
     prepare,
     reporting_damaged_results,
@@ -164,6 +165,18 @@ class Series:
             for attempt in batch
         ]
 
+    def without_crashed_parts(self) -> list[Attempt]:
+        """Return the attempts that a resumed series keeps. A part whose playbook did not reach its end runs again."""
+        return [attempt for attempt in self.attempts if not (self.kind == "qualify" and self._has_crashed(attempt))]
+
+    def _has_crashed(self, attempt: Attempt) -> bool:
+        if not (attempt.run and attempt.error):
+            return bool(attempt.error)
+        try:
+            return "incomplete" in load(self.folder / attempt.side / attempt.run / "results.json")["run"]
+        except ResultsError:
+            return True
+
     def pending(self) -> list[str]:
         """Return the sides that the remaining runs test, in execution order."""
         order = self.order()
@@ -222,7 +235,7 @@ class Series:
         return (self.seed + self.position(side) // (len(SIDES[self.kind]) or 1)) % SEED_LIMIT
 
     def log(self, index: int, side: str) -> Path:
-        """Return the file for the output of the attempt that has this index. A part has only one attempt."""
+        """Return the file for the output of the attempt that has this index. A part has only one file."""
         number = self.position(side) if self.kind == "qualify" else index // self.at_once
         name = f"{number + 1:02d}-{'round' if self.method == SIDE_BY_SIDE else side}"
         return self.folder / "logs" / f"{name.rstrip('-')}.log"

@@ -29,6 +29,7 @@ CLEANUP = "warren.load.cleanup"
 _NORMAL_EXIT_CODES = (0, 2)  # exit codes of a load test that reached its own cleanup
 _POLL_SECONDS = 0.2
 VARIABLES_PIPE = "variables-of-the-parent.yml"  # as in _common/command_line.py
+INVENTORY_PIPE = "inventory-of-the-parent"
 RUN_ID_FILE = "_WARREN_LOAD_RUN_ID_FILE"  # the environment variable that _run/planning.py reads
 
 
@@ -38,6 +39,7 @@ class Job(t.TypedDict):
     playbook: str
     arguments: list[str]
     variables: t.NotRequired[str]  # YAML for -e. It may have secrets, so it is neither stored nor put on a command line
+    inventory: t.NotRequired[str]  # YAML for -i, likewise
     log: str
     own_cluster: bool  # whether the run starts its own cluster, which must be removed after an interruption
     collections: list[str]
@@ -48,7 +50,7 @@ def main() -> int:
     job: Job = json.loads(sys.stdin.readline())
     id_file = Path(job["log"]).absolute().with_suffix(".run")  # a run writes its id here before it creates anything
     os.environ[RUN_ID_FILE] = str(id_file)
-    with open(job["log"], "a", encoding="utf-8", buffering=1) as log, _served(job.get("variables", "")) as arguments:
+    with open(job["log"], "a", encoding="utf-8", buffering=1) as log, _private_folder(job) as arguments:
         job["arguments"] = [*job["arguments"], *arguments]
 
         def relay(line: str) -> None:
@@ -70,23 +72,37 @@ def main() -> int:
 
 
 @contextlib.contextmanager
-def _served(variables: str) -> t.Iterator[list[str]]:
-    """Yield the arguments with which a playbook reads ``variables`` from a named pipe."""
-    with tempfile.TemporaryDirectory(prefix="warren-load-") as folder:
-        pipe = Path(folder, VARIABLES_PIPE)
+def _private_folder(job: Job) -> t.Iterator[list[str]]:
+    """Yield the arguments with which a playbook reads the job's variables and inventory from named pipes.
 
-        def serve() -> None:
-            with contextlib.suppress(OSError):  # the folder is removed when the job ends
-                while True:
-                    with contextlib.suppress(BrokenPipeError), open(os.open(pipe, os.O_WRONLY), "wb") as stream:
-                        stream.write(variables.encode())
-                        # The next reader gets a new pipe, so that this one sees the end of the text.
-                        pipe.unlink()
-                        os.mkfifo(pipe, 0o600)
+    Their folder also gets Ansible's temporary files, which a killed playbook would leave with decrypted values.
+    """
+    with tempfile.TemporaryDirectory(prefix="warren-load-", ignore_cleanup_errors=True) as folder:
+        os.environ["ANSIBLE_LOCAL_TEMP"] = folder
+        arguments = []
+        if variables := job.get("variables"):
+            arguments.append(f"--extra-vars=@{_serve(Path(folder, VARIABLES_PIPE), variables)}")
+        if inventory := job.get("inventory"):
+            arguments.append(f"--inventory={_serve(Path(folder, INVENTORY_PIPE), inventory)}")
+        yield arguments
 
-        os.mkfifo(pipe, 0o600)
-        threading.Thread(target=serve, daemon=True).start()
-        yield [f"--extra-vars=@{pipe}"] if variables else []
+
+def _serve(pipe: Path, text: str) -> Path:
+    """Create a named pipe from which every reader gets the text, until its folder is removed."""
+    next_pipe = pipe.with_name(f".{pipe.name}")
+
+    def serve() -> None:
+        with contextlib.suppress(OSError):
+            while True:
+                with contextlib.suppress(BrokenPipeError), open(os.open(pipe, os.O_WRONLY), "wb") as stream:
+                    # The next reader gets a new pipe, so that this one sees the end of the text.
+                    os.mkfifo(next_pipe, 0o600)
+                    next_pipe.replace(pipe)
+                    stream.write(text.encode())
+
+    os.mkfifo(pipe, 0o600)
+    threading.Thread(target=serve, daemon=True).start()
+    return pipe
 
 
 def _play(playbook: str, job: Job, relay: t.Callable[[str], None], cancel: t.Callable[[], bool]) -> int:
@@ -107,9 +123,7 @@ def _play(playbook: str, job: Job, relay: t.Callable[[str], None], cancel: t.Cal
             # Do not wait for EOF: a background process, such as an SSH master, can keep the pipe open.
             exited = process.poll() is not None
             if not exited and cancel():
-                # On macOS, killpg() raises PermissionError if the playbook has just exited.
-                with contextlib.suppress(ProcessLookupError, PermissionError):
-                    os.killpg(process.pid, signal.SIGKILL)
+                _kill_group(process.pid)
             if select.select([output], [], [], 0 if exited else _POLL_SECONDS)[0] and (chunk := os.read(output, 65536)):
                 *lines, unfinished_line = (unfinished_line + chunk).split(b"\n")
                 for line in lines:
@@ -118,7 +132,15 @@ def _play(playbook: str, job: Job, relay: t.Callable[[str], None], cancel: t.Cal
                 break
         if unfinished_line:
             relay(unfinished_line.decode("utf-8", "replace"))
+    if process.returncode < 0:  # its workers outlive it, and would keep the cluster locked
+        _kill_group(process.pid)
     return process.returncode if process.returncode >= 0 else 128 - process.returncode
+
+
+def _kill_group(pid: int) -> None:
+    # On macOS, killpg() raises PermissionError if the playbook has just exited.
+    with contextlib.suppress(ProcessLookupError, PermissionError):
+        os.killpg(pid, signal.SIGKILL)
 
 
 if __name__ == "__main__":

@@ -20,6 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat
 )
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables
 
+from . import evaluation
 from .declarations import AB_ARGUMENTS, PREFIX, SETTINGS, SHORT_NAMES
 from .values import EMPTY, Public
 
@@ -64,7 +65,7 @@ def public_variables(
     # Skip variables that are not our settings, because they may fail to template here.
     for name in (name for name in variables if name.startswith(PREFIX) or (name in SHORT_NAMES and name in extra_vars)):
         try:
-            user_values[name] = templar.template(variables[name])
+            user_values[name] = evaluation.evaluate(name, variables, templar.template)
         except AnsibleError as error:
             reason = untrusted.sanitise_line(error.message).rstrip(".")
             template_errors.append(f"{name} cannot be resolved ({reason}): correct its value, or leave it out.")
@@ -102,7 +103,7 @@ def host_settings(raw: Variables, template: t.Callable[[object], object]) -> dic
     settings = {}
     for name in (name for name in raw if name.startswith(PREFIX)):
         try:
-            settings[name.removeprefix(PREFIX)] = template(raw[name])
+            settings[name.removeprefix(PREFIX)] = evaluation.evaluate(name, raw, template)
         except AnsibleError:
             continue  # skip a value that cannot be templated yet: it may need facts from a later play
     return {name: value for name, value in settings.items() if value not in EMPTY}

@@ -10,7 +10,7 @@
 
 - name: Write a pending JUnit report
   warren.load._begin_junit:
-    results_dir: "{{ warren_load_results_dir | default(omit, true) }}"
+    results_dir: "{{ lookup('warren.load._setting', 'results_dir', new_run=true) | default(omit, true) }}"
   register: load_junit
 
 - name: Check the settings

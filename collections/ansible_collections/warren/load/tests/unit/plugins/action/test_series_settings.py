@@ -10,7 +10,7 @@ import os
 from unittest.mock import Mock
 
 import pytest
-from ansible import context
+from ansible import constants, context
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret, VaultSecretsContext
@@ -27,6 +27,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.qualify import parts
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import collect_secrets
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import plain
 from ansible_collections.warren.load.plugins.plugin_utils.series import driver, launch, method
+from ansible_collections.warren.load.plugins.plugin_utils.settings import evaluation
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
 pytestmark = pytest.mark.slow
@@ -64,9 +65,9 @@ SOURCES = {
 class Playbook:
     """What one ansible-playbook process sees."""
 
-    def __init__(self, monkeypatch, extra_vars, play_vars="{}", facts=None, **options):
+    def __init__(self, monkeypatch, extra_vars, play_vars="{}", facts=None, hosts="inventory/hosts.ini", **options):
         given = {
-            "inventory": [os.path.abspath("inventory/hosts.ini")],
+            "inventory": [os.path.abspath(hosts)],
             "extra_vars": list(map(trust_as_template, extra_vars)),
         }
         monkeypatch.setattr(context, "CLIARGS", CLIArgs(given | options))
@@ -124,10 +125,13 @@ class Series:
         raise KeyboardInterrupt
 
     def child(self, without=""):
-        lines = [line for line in self.job["variables"].splitlines() if not (without and line.startswith(without))]
-        (self.folder / "stdin.yml").write_text("\n".join(lines) + "\n")
+        assert not any(word.startswith("--inventory") for word in self.job["arguments"])
+        (self.folder / "child").mkdir(exist_ok=True)
+        for name, text in (("stdin.yml", self.job["variables"]), ("child/hosts", self.job["inventory"])):
+            lines = [line for line in text.splitlines() if not (without and line.strip().startswith(without))]
+            (self.folder / name).write_text("\n".join(lines) + "\n")
         extra_vars = [word.partition("=")[2] for word in self.job["arguments"] if word.startswith("--extra-vars=")]
-        return Playbook(self.monkeypatch, [*extra_vars, "@stdin.yml"])
+        return Playbook(self.monkeypatch, [*extra_vars, "@stdin.yml"], hosts="child/hosts")
 
 
 @pytest.fixture
@@ -180,28 +184,77 @@ def test_variables_from_a_pipe_are_passed_on(series, tmp_path):
     assert [public.get(name) for name in ("services", "fixed", "create_rate")] == [7, ["records"], 1.5]
 
 
-def give_each_host_a_log(parent):
-    for host in ("m1", "m2"):
-        parent.manager.set_nonpersistent_facts(host, {"warren_load_log_file": f"/logs/{host}"})
+def test_facts_reach_only_the_host_that_has_them(series):
+    facts = {"warren_load_log_file": "/logs/m1", "ansible_user": "ops", "ansible_host": "192.0.2.1", "token": "s3cret"}
+    prepare = lambda parent: parent.manager.set_nonpersistent_facts("m1", facts)  # noqa: E731
+    assert series.start("repeat", inventory="ansible_user=root", prepare=prepare) == "started"
+    child = series.child()
+    assert [child.value(name, "m1") for name in facts] == ["/logs/m1", "ops", "192.0.2.1", None]
+    assert [child.value(name, "m2") for name in facts] == [None, "root", None, None]
+
+
+def test_hosts_and_groups_of_earlier_plays_reach_the_runs(series):
+    def prepare(parent):
+        parent.inventory.add_group("workers")
+        parent.inventory.add_host("w1", "workers")
+        parent.inventory.groups["workers"].add_host(parent.inventory.get_host("m3"))
+        parent.inventory.add_group("warren_load_companions")
+        parent.inventory.add_host("helper", "warren_load_companions")
+        parent.inventory.reconcile_inventory()
+
+    series.start("repeat", prepare=prepare)
+    groups = series.child().inventory.get_groups_dict()
+    assert (groups["workers"], sorted(groups["all"])) == (["w1", "m3"], ["g", "m1", "m2", "m3", "w1"])
+
+
+def test_a_connection_variable_may_refer_to_the_import_s_variables_and_stays_encrypted(series):
+    inventory = "ansible_become_password={{ sudo_pw }}"
+    assert series.start("repeat", inventory=inventory, play_vars=vaulted("sudo_pw")) == "started"
+    assert IMAGE not in json.dumps(series.job)
+    assert series.child().value("ansible_become_password", "m1") == IMAGE
+
+
+def test_the_inventory_s_other_variables_reach_the_user_s_tasks_unevaluated(series):
+    files = {"inventory/group_vars/all.yml": "db: '{{ inventory_hostname }}-db'\ntag: !unsafe '{{ 1 }}'"}
+    assert series.start("repeat", files=files) == "started"
+    assert [series.child().value(name, "m2") for name in ("db", "tag")] == ["m2-db", "{{ 1 }}"]
+
+
+def test_a_template_given_with_e_keeps_its_value_on_each_host(series):
+    extra_vars = ["warren_load_log_file=/{{ logs }}/{{ inventory_hostname }}"]
+    assert series.start("repeat", extra_vars=extra_vars, inventory="logs=var") == "started"
+    assert [series.child().value("warren_load_log_file", host) for host in ("m1", "m2")] == ["/var/m1", "/var/m2"]
+
+
+RANDOM = "{{ 1000000 | random }}"
 
 
 @pytest.mark.parametrize(
-    ("sources", "refusal"),
+    "source",
     [
-        ({"prepare": give_each_host_a_log}, "warren_load_log_file cannot be passed on"),
-        ({"play_vars": "ansible_python_interpreter: /other/python"}, "ansible_python_interpreter cannot be passed on"),
-        ({"vault_password_files": ["/dev/fd/63"]}, "/dev/fd/63 can be read only once"),
-        (
-            {
-                "extra_vars": ["warren_load_sandbox=false"],
-                "prepare": lambda parent: parent.inventory.add_host("m4", "managers"),
-            },
-            "hosts that your playbook has added (m4)",
-        ),
+        {"inventory": f"warren_load_seed={RANDOM}"},
+        {"extra_vars": [f"warren_load_seed={RANDOM}"]},
+        {"play_vars": f"ours: '{RANDOM}'\nwarren_load_seed: '{{{{ ours }}}}'"},
     ],
 )
-def test_a_source_that_cannot_be_passed_on_is_refused_before_the_first_run(series, sources, refusal):
-    assert refusal in series.start("repeat", **sources)
+def test_a_setting_is_evaluated_once(series, source):
+    evaluation.forget()
+    assert series.start("repeat", **source) == "started"
+
+    def seed(host):
+        variables, templar, loader = series.parent.seen(host)
+        return public_variables(templar, loader, variables).get("seed")
+
+    first = seed("g")
+    assert (seed("g"), seed("m1"), int(series.child().value("warren_load_seed"))) == (first, first, first)
+    evaluation.forget()
+    assert seed("g") != first
+
+
+def test_a_password_that_cannot_be_read_again_is_refused_before_the_first_run(series, monkeypatch):
+    assert "/dev/fd/63 can be read only once" in series.start("repeat", vault_password_files=["/dev/fd/63"])
+    monkeypatch.setattr(constants, "DEFAULT_VAULT_IDENTITY_LIST", ["ops@prompt"])
+    assert "cannot ask for a password" in series.start("repeat")
     assert not (series.folder / "results").exists()
 
 
@@ -211,7 +264,7 @@ def test_tags_are_not_ignored_in_silence(series):
 
 
 @pytest.mark.parametrize("kind", ARGUMENTS)
-@pytest.mark.parametrize("lost", ["", SETTING, "warren_load_give_up"])
+@pytest.mark.parametrize("lost", ["", SETTING, "warren_load_give_up", "managers"])
 def test_a_run_that_lost_a_setting_is_an_error(series, monkeypatch, kind, lost):
     sources = {"play_vars": f"{SETTING}: {IMAGE}\nwarren_load_give_up: true"}
     errors = []
@@ -221,7 +274,7 @@ def test_a_run_that_lost_a_setting_is_an_error(series, monkeypatch, kind, lost):
             self._start(self._next_sides())
         (((spec,), _earlier_runs),) = self._in_flight.values()
         with pytest.MonkeyPatch.context() as series.monkeypatch:
-            results = {"run": series.child(without=lost).recorded()}
+            results = {"run": series.child(without=lost.replace("managers", "m3: null")).recorded()}
         errors.append(self.verify(spec, results))
         raise KeyboardInterrupt
 

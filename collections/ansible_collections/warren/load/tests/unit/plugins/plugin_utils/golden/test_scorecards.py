@@ -196,9 +196,13 @@ def test_an_outage_shows_its_defect_even_if_no_poll_saw_a_worker_down(green, sto
     assert defects.observe(run["measurements"], run["environment"], ["hollow"])["manager-outage"]["state"] == state
 
 
-def test_a_resumed_series_repeats_no_part_not_even_a_broken_one(green):
-    green.series.attempts[1:] = [Attempt("services", "", "The port is in use.", 1.0)]
-    assert green.series.pending() == ["worker-loss", "outage", "power-cut"]
+def test_a_resumed_series_repeats_a_part_that_crashed_but_none_that_reached_its_end(green):
+    attempts = green.series.attempts
+    attempts[:] = [dataclasses.replace(attempt, error="It failed.") for attempt in attempts[:4]]
+    attempts[1] = Attempt(attempts[1].side, "", "The run ended with exit code 137 and no results.", 1.0)
+    green.runs[attempts[2].side]["run"]["incomplete"] = "in phase await"
+    green.card()
+    assert green.series.without_crashed_parts() == [attempts[0], attempts[3]]
 
 
 @pytest.mark.parametrize(("replaced", "failed"), [(60, []), (61, ["outage"]), (3000, ["outage"])])

@@ -100,11 +100,14 @@ def test_a_run_is_killed_when_the_controller_closes_stdin(tmp_path):
         assert process.wait(120) == 128 + signal.SIGKILL
 
 
-def test_the_run_and_its_cleanup_each_read_all_variables():
-    variables = "padding: " + "x" * 200_000
-    with supervisor._served(variables) as (argument,):
-        pipe = Path(argument.partition("@")[2])
-        assert [pipe.read_text() for _reader in range(3)] == [variables] * 3
+def test_the_run_and_its_cleanup_each_read_all_variables_and_leave_no_temporary_file(monkeypatch):
+    monkeypatch.setenv("ANSIBLE_LOCAL_TEMP", "")
+    job = {"variables": "padding: " + "x" * 200_000, "inventory": "all: {}"}
+    with supervisor._private_folder(job) as arguments:
+        pipes = [Path(argument.partition("=")[2].removeprefix("@")) for argument in arguments]
+        assert [[pipe.read_text() for pipe in pipes] for _reader in range(3)] == [list(job.values())] * 3
+        (left := Path(os.environ["ANSIBLE_LOCAL_TEMP"], "checked.json")).write_text("decrypted")
+    assert not left.parent.exists()
 
 
 def test_a_last_line_without_a_newline_is_relayed(tmp_path, monkeypatch):

@@ -1,0 +1,56 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read one setting. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: _setting
+short_description: Read a setting, with the value that the whole run sees
+version_added: 0.9.0
+author: warren.load contributors (@warren-load)
+description:
+  - Private to the collection. It can change in any release.
+  - A template such as C({{ 100 | random }}) is evaluated once for a run.
+options:
+  _terms:
+    description: The names of the settings, without C(warren_load_).
+    type: list
+    elements: str
+    required: true
+  new_run:
+    description: Whether a run begins, so that all settings are evaluated again.
+    type: bool
+    default: false
+"""
+
+EXAMPLES = r"""
+- name: Show the folder of the results
+  ansible.builtin.debug:
+    msg: "{{ lookup('warren.load._setting', 'results_dir') }}"
+"""
+
+RETURN = r"""
+_list:
+  description: The value of each setting, or an empty text if it is not given.
+  type: list
+  elements: raw
+"""
+
+from ansible.plugins.lookup import LookupBase
+
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables
+from ansible_collections.warren.load.plugins.plugin_utils.settings import evaluation
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX
+
+
+class LookupModule(LookupBase):
+    def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[object]:
+        self.set_options(direct=kwargs)
+        if self.get_option("new_run"):
+            evaluation.forget()
+        task_vars, names = variables or {}, [PREFIX + term for term in terms]
+        return [
+            evaluation.evaluate(name, task_vars, self._templar.template) if name in task_vars else "" for name in names
+        ]
