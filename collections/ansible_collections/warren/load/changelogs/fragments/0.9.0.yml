@@ -14,6 +14,9 @@ breaking_changes:
   - A replica that gets no record for 60 s fails a run even on a busy host, where the run was ``invalid``.
   - A run fails if Warren refuses a canary's call, if a resized service does not read back as written, or if a container lacks its service's resources or restart policy.
 bugfixes:
+  - The runs of a series get the hosts, groups, settings and connection variables of earlier plays, and ask no cloud API again.
+  - A setting whose template varies is evaluated once for a run or a series.
+  - A series goes on after one of its runs is killed, and an interrupted one leaves no temporary files.
   - The known defect ``manager-outage`` no longer excuses any number of replacements.
   - The scorecard of v1.6.0 no longer fails if a rolling update leaves a container with the old image.
   - After a wrong reply to a create, a run no longer overwrites or deletes the service that the reply named.

@@ -107,7 +107,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.warren.load.plugins.module_utils.node import state_folder
+from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
 from ansible_collections.warren.load.plugins.module_utils.ownership import lock as locks
 
 ARGUMENTS: dict[str, dict[str, object]] = {
@@ -141,9 +141,13 @@ def acquire_lock(params: dict[str, t.Any], check_mode: bool) -> _Result:
         raise state_folder.StateFolderError(name_error)
     now = locks.uptime()
     cluster, run_id, expiry = params["cluster"], params["run_id"], params["expiry"]
-    lock = locks.new_lock(cluster, run_id, expiry, now, locks.controller_pid(), params["silence"])
-    if params["controller"]:
-        lock = dataclasses.replace(lock, owner=params["controller"]["owner"], controller=params["controller"])
+    controller = params["controller"]
+    # In a series, the outermost Ansible process is the series itself, which outlives a run that is killed.
+    is_local = controller and controller["machine"] == process_table.machine_id()
+    pid = controller["pid"] if is_local else locks.controller_pid()
+    lock = locks.new_lock(cluster, run_id, expiry, now, pid, params["silence"])
+    if controller:
+        lock = dataclasses.replace(lock, owner=controller["owner"], controller=controller)
     note = locks.acquire(params["path"], lock, now, params["runs_dir"], params["dead"], dry_run=check_mode)
     if check_mode:
         return {"changed": True, "note": "", "owner": lock.owner}

@@ -136,6 +136,19 @@ def test_the_first_recipe_passes_with_real_workers(guide: Guide) -> None:
     assert guide.instances.running == {}
 
 
+def test_a_series_asks_the_cloud_as_often_as_a_single_playbook(guide: Guide) -> None:
+    commands = recipe("aws")
+    guide.run(commands["hosts-up"])
+    requests = guide.account.requests
+    requests.clear()
+    guide.run(commands["cluster-up"], warren_load_worker_kind="hollow")
+    once = requests["DescribeInstances"]
+    repeat = [word.replace("load-small", "repeat") for word in commands["load-small"]]
+    guide.run(repeat, runs=2, warren_load_worker_kind="hollow", **LOAD)
+    assert (len(list(guide.cloud.folder.rglob("results.json"))), requests["DescribeInstances"]) == (2, 2 * once)
+    guide.run(commands["hosts-down"])
+
+
 def test_the_100_worker_recipe_reaches_its_verdicts(guide: Guide) -> None:
     """With 2 workers instead of 100, and a search that stops at 8 services."""
     commands = recipe("100-nodes")

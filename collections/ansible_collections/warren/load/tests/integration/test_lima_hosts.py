@@ -203,3 +203,23 @@ def test_two_inventories_with_the_same_names(lima: Lima) -> None:
     assert "was created by inventory blue, and is left alone: set lima_hosts_prefix" in other.stdout
     assert "This inventory has no VMs." in lima.play("hosts-down", "-e", "confirm=yes").stdout
     assert lima.there() == ["warren-manager-1"]
+
+
+@pytest.mark.long
+def test_a_series_runs_on_the_vms(lima: Lima) -> None:
+    assert lima.play("hosts-up", *TWO).returncode == 0
+    settings = {
+        "runs": 2,
+        "services": 3,
+        "warren_load_binary": "simulator",
+        "warren_load_worker_kind": "hollow",
+        "warren_load_node_address": "127.0.0.1",
+        "warren_load_state_dir": str(lima.folder / "nodes"),
+        "warren_load_clock_factor": 10,
+        "warren_load_objectives_file": str(Path(__file__).with_name("counts.yml")),
+        "ansible_become": False,
+    }
+    assert lima.play("repeat", settings=settings).returncode == 0
+    runs = [json.loads(path.read_text())["run"] for path in (lima.folder / "results").rglob("results.json")]
+    assert [run["groups"] for run in runs] == [{"managers": VMS[:1], "workers": VMS[1:]}] * 2
+    assert all(run["command"]["inventory"] == ["inventories/lima"] for run in runs)

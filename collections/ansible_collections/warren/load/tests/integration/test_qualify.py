@@ -50,6 +50,7 @@ def test_ctrl_c_leaves_nothing_and_the_part_can_be_resumed(place):
 
     play.until(is_loaded, "the creates")
     assert play.strike(signal.SIGINT) != 0
+    assert "The cleanup is still running" in play.output
     place.wait_until_gone()
     assert place.locks() == []
 
