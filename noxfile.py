@@ -56,7 +56,7 @@ LONG_INTEGRATION = {
             "netns_clusters",
             "netns_hosts",
         ),
-        *("odd_hosts", "own_cluster", "ssh_hosts", "stock_hosts", "systemd_cluster", "upgrade"),
+        *("odd_hosts", "own_cluster", "series_hosts", "ssh_hosts", "stock_hosts", "systemd_cluster", "upgrade"),
     ),
     "manual": (
         *("ab", "examples", "github_action", "installed"),

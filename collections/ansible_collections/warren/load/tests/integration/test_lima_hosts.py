@@ -206,16 +206,16 @@ def test_two_inventories_with_the_same_names(lima: Lima) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.skipif(not os.environ.get("WARREN_BINARY") or os.geteuid() != 0, reason="needs WARREN_BINARY and root")
 def test_a_series_runs_on_the_vms(lima: Lima) -> None:
     assert lima.play("hosts-up", *TWO).returncode == 0
     settings = {
         "runs": 2,
         "services": 3,
-        "warren_load_binary": "simulator",
+        "warren_load_binary": os.environ["WARREN_BINARY"],
         "warren_load_worker_kind": "hollow",
         "warren_load_node_address": "127.0.0.1",
         "warren_load_state_dir": str(lima.folder / "nodes"),
-        "warren_load_clock_factor": 10,
         "warren_load_objectives_file": str(Path(__file__).with_name("counts.yml")),
         "ansible_become": False,
     }

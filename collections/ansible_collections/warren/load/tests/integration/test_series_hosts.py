@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import os
 from pathlib import Path
 
 import pytest
@@ -27,7 +28,7 @@ PLAYS = """
   gather_facts: false
   tasks:
     - ansible.builtin.group_by: {key: workers}
-    - ansible.builtin.set_fact: {warren_load_worker_cpu: 3}
+    - ansible.builtin.set_fact: {warren_load_state_dir: /var/lib/of-worker-1}
 - hosts: managers:workers
   gather_facts: false
   tasks:
@@ -36,9 +37,7 @@ PLAYS = """
   vars: {warren_load_replicas: 2, warren_load_seed: "{{ 1000000 | random }}", runs: 2, playbook: load-small}
 """
 SETTINGS = {
-    "warren_load_binary": "simulator",
     "warren_load_worker_kind": "hollow",
-    "warren_load_clock_factor": 10,
     "warren_load_latency_calls": 50,
     "warren_load_latency_seconds": 1,
     "warren_load_objectives_file": str(Path(__file__).with_name("counts.yml")),
@@ -55,11 +54,16 @@ def test_a_series_has_the_hosts_and_settings_of_a_single_run(tmp_path):
         (tmp_path / "login.json").write_text(json.dumps(logins["manager-1"]))
         added = {name: {"group": f"{name[:-2]}s", "address": address} for name, address in addresses.items()}
 
-        runs = {}
+        runs, program = {}, os.environ.get("WARREN_BINARY") or str(hosts.program())
         for playbook in ("load_small", "repeat"):
             (tmp_path / "ours.yml").write_text(PLAYS.replace("PLAYBOOK", playbook))
             results = tmp_path / playbook
-            variables = {**SETTINGS, "added": added, "warren_load_results_dir": str(results)}
+            variables = {
+                **SETTINGS,
+                "added": added,
+                "warren_load_binary": program,
+                "warren_load_results_dir": str(results),
+            }
             done = hosts.ansible("ansible-playbook", str(tmp_path / "ours.yml"), **variables)
             assert (done.returncode, PASSWORD in done.stdout) == (0, False)
             runs[playbook] = [json.loads(path.read_text())["run"] for path in results.rglob("results.json")]
@@ -69,5 +73,5 @@ def test_a_series_has_the_hosts_and_settings_of_a_single_run(tmp_path):
 
     (single,) = map(of_the_cluster, runs["load_small"])
     assert single[0] == {"managers": ["manager-1"], "workers": ["worker-2", "worker-1"]}
-    assert single[1].items() >= {"services": 3, "replicas": 2, "worker_cpu@worker-1": 3}.items()
+    assert single[1].items() >= {"services": 3, "replicas": 2, "state_dir@worker-1": "/var/lib/of-worker-1"}.items()
     assert list(map(of_the_cluster, runs["repeat"])) == [single, single]

@@ -37,7 +37,7 @@ def green(stored):
     return stored("green")
 
 
-@pytest.mark.parametrize("name", ["green", "red"])
+@pytest.mark.parametrize("name", ["green", "red", "with-worker"])
 def test_summary(name, stored):
     found = stored(name)
     text = render(scorecard.lines(found.card(), f"results/{found.series.id}/report.html")) + "\n"

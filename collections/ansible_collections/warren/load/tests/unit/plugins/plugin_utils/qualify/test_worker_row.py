@@ -1,0 +1,69 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The row of the build's own worker, on a stored scorecard of v1.6.0."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils.qualify import leak_check
+from ansible_collections.warren.load.plugins.plugin_utils.qualify.leak_check import LeakCheck
+from ansible_collections.warren.load.plugins.plugin_utils.qualify.parts import Part, Qualification
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import Problem
+from ansible_collections.warren.load.tests.support.scorecards import OBSTACLES, Stored
+
+
+@pytest.fixture
+def stored(tmp_path):
+    return Stored("with-worker", tmp_path)
+
+
+def keep_only(stored, *names, only=""):
+    stored.series.attempts = [attempt for attempt in stored.series.attempts if attempt.side in names]
+    stored.plan = Qualification([Part(name, "") for name in names], OBSTACLES, [], only)
+
+
+@pytest.mark.parametrize("objective", ["containers-running", "containers-stopped", "exit-states", "process-stability"])
+def test_a_miss_that_only_the_real_worker_has_fails_its_row(stored, objective):
+    stored.miss("worker", objective)
+    assert stored.outcome() == ("fail", ["worker"])
+    assert "The part services passed" in stored.card().problems[0].effects[-1]
+
+
+def test_a_miss_that_hollow_workers_have_too_is_not_the_worker_s(stored):
+    for part in ("services", "worker"):
+        stored.miss(part, "containers-running", value=0)
+    assert stored.outcome() == ("fail", ["replicas"])
+    assert stored.row("worker").state == "not tested"
+
+
+def test_the_worker_s_memory_has_the_guide_s_row(stored):
+    assert (stored.row("worker-memory").state, stored.row("worker-memory").measured) == ("passed", "with 9 containers")
+    stored.miss("worker", "worker-memory")
+    assert stored.outcome() == ("fail", ["worker-memory"])
+
+
+@pytest.mark.parametrize(("only", "is_green"), [("", True), ("worker", False)])
+def test_a_machine_that_cannot_start_a_container_leaves_the_row_untested(stored, only, is_green):
+    run = stored.runs["worker"]
+    run["measurements"]["container_trial"] = {"passed": False, "error": "This machine cannot: use a VM."}
+    run["judgement"].update(verdict="error", green=False, objectives=[])
+    if only:
+        keep_only(stored, "worker", only=only)
+    assert (stored.card().green, stored.row("worker").state) == (is_green, "not tested")
+    assert (stored.row("worker").reason == "this machine cannot: use a VM") == is_green
+
+
+def test_where_all_workers_are_real_the_part_services_fills_the_row(stored):
+    keep_only(stored, "services", only="services")
+    stored.runs["services"]["run"]["marks"] = []
+    assert stored.row("worker").state == "passed"
+    stored.miss("services", "exit-states")
+    assert stored.outcome() == ("fail", ["dead-container", "worker"])
+
+
+def test_a_leak_fails_its_row_and_the_scorecard(stored, monkeypatch):
+    leak = LeakCheck(True, "goroutines 35 to 300", Problem("fail", "manager-1 leaks goroutines."))
+    monkeypatch.setattr(leak_check, "check", lambda _document: leak)
+    assert stored.outcome() == ("fail", ["leaks"])
