@@ -91,3 +91,31 @@ def test_only_released_entry_points_read_the_released_defaults():
     words = {word for path in paths for word in re.findall(r"\w+", path.read_text(encoding="utf-8"))}
     assert "load_stop_time" in words
     assert words & set(names) == set()
+
+
+def imported_files(path: Path) -> list[str]:
+    return re.findall(r"import_tasks: (\S+)", path.read_text(encoding="utf-8"))
+
+
+def test_an_included_file_imports_by_paths_relative_to_itself() -> None:
+    """ansible-core 2.19.0 crashes if it does not find such an import beside the file, and looks further up."""
+    collection = PLAYBOOKS.parent
+    included = {
+        tasks / name
+        for tasks in collection.glob("roles/*/tasks")
+        for path in tasks.rglob("*.yml")
+        for name in re.findall(r"include_tasks: (\S+\.yml)", path.read_text(encoding="utf-8"))
+    }
+    for path in collection.glob("plugins/plugin_utils/**/*.py"):  # stages and phases name the file to include next
+        included |= {LOAD_TASKS / name for name in re.findall(r'"(run/\w+\.yml)"', path.read_text(encoding="utf-8"))}
+    assert {"step.yml", "task_file.yml", "cleanup.yml"} <= {path.name for path in included}
+
+    waiting, elsewhere = sorted(included), []
+    while waiting:
+        path = waiting.pop()
+        for name in imported_files(path):
+            if (path.parent / name).exists():
+                waiting.append(path.parent / name)
+            else:
+                elsewhere.append(f"{path.relative_to(collection)}: {name}")
+    assert elsewhere == []

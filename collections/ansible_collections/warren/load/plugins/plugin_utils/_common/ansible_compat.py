@@ -455,7 +455,8 @@ def _module_of(task: Task) -> str:
     """Return the full name of a task's module, or its template. Raises AnsibleError if there is no such module."""
     if "{{" in task.action:  # Ansible warns if it is asked to resolve a template
         return str(task.action)
-    if not (module := task.resolved_action):
+    # Early releases of ansible-core 2.19 set resolved_action only when the task runs.
+    if not (module := task.resolved_action or task._resolve_action(task.action, mandatory=False)):
         raise AnsibleError(f"there is no module {task.action}", obj=task.get_ds())
     return str(module)
 

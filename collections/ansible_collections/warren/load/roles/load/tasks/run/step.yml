@@ -3,7 +3,8 @@
 - name: Run the step
   block:
     - name: Start the step
-      ansible.builtin.import_tasks: run/start_step.yml
+      # Relative to this file, or ansible-core 2.19.0 crashes.
+      ansible.builtin.import_tasks: start_step.yml
   rescue:
     - name: Record the error
       warren.load._run: {stage: record_error}

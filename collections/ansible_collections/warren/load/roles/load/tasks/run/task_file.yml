@@ -1,6 +1,7 @@
 ---
 - name: Publish the released variables
-  ansible.builtin.import_tasks: released/variables.yml
+  # Relative to this file, or ansible-core 2.19.0 crashes.
+  ansible.builtin.import_tasks: ../released/variables.yml
 
 - name: Run the task file of the step
   ansible.builtin.include_tasks:

@@ -212,6 +212,14 @@ def test_only_ansibles_async_wrapper_is_run_unpacked(file, name):
     assert ansible_compat._import_name(f"{ansible_compat.ANSIBLE}/modules/{file}") == name
 
 
+def test_a_module_is_found_if_ansible_resolves_it_only_when_the_task_runs():
+    """ansible-core 2.19.0 does so."""
+    task = SimpleNamespace(
+        action="ping", resolved_action=None, _resolve_action=lambda name, mandatory: f"ansible.builtin.{name}"
+    )
+    assert ansible_compat._module_of(task) == "ansible.builtin.ping"
+
+
 def test_a_templated_module_is_accepted_without_a_warning(tmp_path, capfd):
     (tmp_path / "own.yml").write_text("- action: '{{ module }}'\n")
     loader = DataLoader()
