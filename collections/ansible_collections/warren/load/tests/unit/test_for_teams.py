@@ -25,6 +25,8 @@ ROOT = COLLECTION.parents[3]
 GUIDE = COLLECTION / "docs/guide-ci.md"
 WORKFLOWS = sorted((COLLECTION / "docs/workflows").glob("*.yml"))
 LOAD_TESTS = [path for path in WORKFLOWS if path.name != "release.yml"]
+OWN_WORKFLOW = ROOT / ".github/workflows/ci.yml"
+ALL_WORKFLOWS = [*WORKFLOWS, OWN_WORKFLOW]
 USES = f"OWNER/REPOSITORY/{ACTION}@COMMIT"
 
 
@@ -33,7 +35,9 @@ def read(path: Path) -> Any:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("schema", "files"), [("workflows", WORKFLOWS), ("actions", [ROOT / ACTION / "action.yml"])])
+@pytest.mark.parametrize(
+    ("schema", "files"), [("workflows", ALL_WORKFLOWS), ("actions", [ROOT / ACTION / "action.yml"])]
+)
 def test_the_workflows_and_the_action_match_their_schemas(schema: str, files: list[Path]) -> None:
     command = [sys.executable, "-m", "check_jsonschema", "--builtin-schema", f"vendor.github-{schema}"]
     done = subprocess.run([*command, *map(str, files)], capture_output=True, text=True, check=False)
@@ -54,7 +58,7 @@ def actionlint(folder: Path, workflows: dict[str, str]) -> subprocess.CompletedP
 
 
 def test_actionlint_accepts_the_examples(tmp_path: Path) -> None:
-    workflows = {path.name: path.read_text(encoding="utf-8") for path in WORKFLOWS}
+    workflows = {path.name: path.read_text(encoding="utf-8") for path in ALL_WORKFLOWS}
     steps = [*yaml.safe_load(block(GUIDE, "yaml")), {"shell": "bash", "run": block(GUIDE, "bash")}]
     job = {"runs-on": "ubuntu-24.04", "steps": steps}
     workflows["docs.yml"] = yaml.safe_dump({"on": "push", "jobs": {"docs": job}})
@@ -69,6 +73,15 @@ def test_actionlint_knows_the_inputs_and_outputs_of_the_action(tmp_path: Path) -
     assert 'property "result" is not defined' in done.stdout
 
 
+def test_our_own_workflow_runs_ci_on_ubuntu_and_the_first_commands_of_the_readme_on_macos() -> None:
+    jobs = read(OWN_WORKFLOW)["jobs"].values()
+    commands = {job["runs-on"].split("-")[0]: [step["run"] for step in job["steps"] if "run" in step] for job in jobs}
+    readme = re.findall(r"^    (make .*)", (ROOT / "README.md").read_text(encoding="utf-8"), re.MULTILINE)
+    assert [command.split()[-1] for command in commands["ubuntu"]] == [".ci/run"]
+    assert [command.removeprefix("env -u CI ") for command in commands["macos"]] == readme[:2]
+    assert all("timeout-minutes" in job for job in jobs)
+
+
 def test_the_docs_list_the_inputs_and_outputs_of_the_action() -> None:
     action = read(ROOT / ACTION / "action.yml")
     section = (COLLECTION / "docs/ci.md").read_text(encoding="utf-8").partition("## Example workflows")[0]
@@ -76,7 +89,7 @@ def test_the_docs_list_the_inputs_and_outputs_of_the_action() -> None:
     assert names == [*action["inputs"], *action["outputs"]]
 
 
-@pytest.mark.parametrize("path", [*WORKFLOWS, ROOT / ACTION / "action.yml"], ids=lambda path: path.name)
+@pytest.mark.parametrize("path", [*ALL_WORKFLOWS, ROOT / ACTION / "action.yml"], ids=lambda path: path.name)
 def test_actions_are_pinned_and_no_variable_or_secret_is_needed(path: Path) -> None:
     text = path.read_text(encoding="utf-8")
     used = set(re.findall(r"\buses: (.*)", text)) - {USES}
@@ -84,7 +97,7 @@ def test_actions_are_pinned_and_no_variable_or_secret_is_needed(path: Path) -> N
     assert re.findall(r"\b(?:vars|secrets)\.\w+", text) == []
 
 
-@pytest.mark.parametrize("workflow", WORKFLOWS, ids=lambda path: path.name)
+@pytest.mark.parametrize("workflow", ALL_WORKFLOWS, ids=lambda path: path.name)
 def test_a_workflow_has_minimal_permissions_and_no_expression_in_a_script(workflow: Path) -> None:
     content = read(workflow)
     assert content["permissions"] in ({}, {"contents": "read"})
