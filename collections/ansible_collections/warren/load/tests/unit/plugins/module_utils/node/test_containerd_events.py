@@ -53,6 +53,8 @@ def watched(monkeypatch, stdout, stderr=""):
     script = "import sys; print(sys.argv[1], end='', flush=True); print(sys.argv[2], end='', file=sys.stderr)"
     monkeypatch.setattr(containerd, "ctr_command", lambda *_words: [sys.executable, "-c", script, stdout, stderr])
     monkeypatch.setattr(containerd_events, "SUBSCRIBE_DELAY", 600.0)
+    if sys.platform != "linux":  # only Linux has prctl
+        monkeypatch.setattr(containerd_events, "DIE_WITH_PARENT", "import os, sys; os.execv(sys.argv[1], sys.argv[1:])")
     lines: list[str] = []
     tally = Tally()
     containerd_events.EventRecorder(lines.append)._follow("")

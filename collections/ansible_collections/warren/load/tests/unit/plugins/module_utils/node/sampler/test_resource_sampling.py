@@ -34,6 +34,8 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler.resource_
 
 from .conftest import NONE
 
+needs_proc = pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
+
 
 @pytest.fixture
 def watch():
@@ -54,6 +56,7 @@ def series(folder: Path):
     return series_files.read_series(str(folder / "resources.csv"))
 
 
+@needs_proc
 def test_a_sample(tmp_path, program, watch):
     pid_file = program()
     watching = watch(tmp_path / "s", Target("a, b", pid_file=pid_file))
@@ -138,6 +141,7 @@ def test_a_broken_pid_file_names_nobody(tmp_path, content):
     assert resource_sampling.find(Target("m", pid_file=str(path)))[0] is None
 
 
+@pytest.mark.skipif(sys.platform != "linux", reason="needs /dev/full")
 def test_a_full_disk_does_not_end_it(tmp_path, watch):
     watching = watch(tmp_path / "s", Target("m", pid_file="/nowhere"))
     watching._resources.close()
@@ -229,6 +233,7 @@ def test_containers_of_a_host_are_looked_for_once_a_round(tmp_path, monkeypatch,
     assert len(looks) == 3
 
 
+@needs_proc
 def test_a_dead_manager_does_not_inherit_the_page(tmp_path, program, watch, monkeypatch):
     """All managers of a host are given the one address that Warren has."""
     monkeypatch.setattr(metrics_page, "get", lambda *_a, **_k: "warren_a 1\ngo_goroutines 9\n")
@@ -247,6 +252,7 @@ def test_a_dead_manager_does_not_inherit_the_page(tmp_path, program, watch, monk
     assert list(series_files.read_metric(str(tmp_path / "s/metrics.csv"), "warren_a")) == ["owner"]
 
 
+@needs_proc
 def test_what_keeps_a_manager_from_a_cpu_is_written(tmp_path, watch):
     """Two processes that need the same CPU all the time; one of them is the manager."""
     cpu = min(os.sched_getaffinity(0))
@@ -317,6 +323,7 @@ def test_the_beat_does_not_drift(tmp_path, monkeypatch, watch):
     assert beats == pytest.approx([0, 1, 5, 6, 7])
 
 
+@needs_proc
 def test_the_cpu_clock_is_that_of_the_process():
     before = time.process_time()
     assert before <= process_table.cpu_clock(os.getpid()) <= time.process_time()
@@ -339,6 +346,7 @@ def test_a_manager_has_its_raft_commits(tmp_path, program, watch, monkeypatch):
     assert found == [[4, 12], [1, 3]]
 
 
+@needs_proc
 def test_a_manager_has_its_counters_for_every_page(tmp_path, program, watch, monkeypatch):
     pages = (f"warren_up 1\n{resource_sampling.ALLOCATED} {size}\n" for size in ("1e+09", "1e+09", "1.000000001e+09"))
     monkeypatch.setattr(metrics_page, "get", lambda *_args, **_more: next(pages))
