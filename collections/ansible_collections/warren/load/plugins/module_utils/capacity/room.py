@@ -60,7 +60,7 @@ def objective_sign(name: str, value: float, limit: float, *, idle: float = 0.0, 
     return Sign(name, used_share, LINEAR if linear else QUADRATIC, near=value > NEAR_LIMIT_FRACTION * limit)
 
 
-def cpu_sign(percent: float | None, cores: int) -> Sign:
+def cpu_sign(percent: float | None, cores: float) -> Sign:
     """Return the sign of the manager's CPU. It reveals long scheduler cycles, which a few probes can miss."""
     return Sign("cpu", None if percent is None else percent / (100 * min(USABLE_CORES, cores)))
 

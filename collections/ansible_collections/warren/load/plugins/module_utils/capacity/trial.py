@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import os
 import time
 import typing as t
 
@@ -20,6 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.checks.events import E
 from ansible_collections.warren.load.plugins.module_utils.checks.reply_checks import ReplySummary, merge_summaries
 from ansible_collections.warren.load.plugins.module_utils.common.observing import Observer, ready_workers
 from ansible_collections.warren.load.plugins.module_utils.common.record_watch import Changes, watch_records
+from ansible_collections.warren.load.plugins.module_utils.node.host import usable_cpus
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge, limit_text
 from ansible_collections.warren.load.plugins.module_utils.phases import latency
 from ansible_collections.warren.load.plugins.module_utils.phases.throughput import BUSY, MAX_OPEN_LOOP_CALLS
@@ -230,7 +230,7 @@ class TrialRunner:
         row |= {name: _value_at(timings, path) for name, path in FIGURES.items()}
         any_failed = failed_calls(after) > self._failed_before_size
         self.signs = [
-            cpu_sign(row["cpu"], os.cpu_count() or 1),
+            cpu_sign(row["cpu"], usable_cpus() or 1),
             *worker_signs(time_calls(before, after, shape.nodes), options.clock_factor, any_failed=any_failed),
             *([Sign("probes", None)] if row["scheduler_time"] is None else []),
         ]

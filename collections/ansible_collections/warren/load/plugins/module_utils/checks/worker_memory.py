@@ -93,11 +93,14 @@ class Forecast:
 
 
 def _by_memory(hosts: Mapping[str, HostFacts]) -> dict[str, HostFacts]:
-    """Treat each host that has its own memory as a separate machine."""
-    return {
-        node: {**host, "machine": host["process_space"]} if host.get("own_memory") else host
-        for node, host in hosts.items()
-    }
+    """Treat each host that has its own memory, and each cgroup with a limit, as a separate machine."""
+    regrouped = dict(hosts)
+    for node, host in hosts.items():
+        if "_memory_group" in host:
+            regrouped[node] = {**host, "machine": f"{host['machine']}/{host['_memory_group']}"}
+        elif host.get("own_memory"):
+            regrouped[node] = {**host, "machine": host["process_space"]}
+    return regrouped
 
 
 def holder(need: MemoryNeed) -> str:

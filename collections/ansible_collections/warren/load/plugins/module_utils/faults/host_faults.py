@@ -15,7 +15,7 @@ import shlex
 import sys
 import time
 
-from ansible_collections.warren.load.plugins.module_utils.node import identity, process_table, warren_nodes
+from ansible_collections.warren.load.plugins.module_utils.node import host, identity, process_table, warren_nodes
 
 from .kind import FaultError, FaultRequest, Kind, Miss, Plan, Remnant
 from .process import no_process, target_plan, target_process
@@ -255,9 +255,8 @@ def _data_folder(ask: FaultRequest, pid: int) -> str:
 
 
 def _memory_free() -> int | None:
-    """Return the host's available memory in MB, or None if it is unknown."""
-    match = re.search(r"^MemAvailable:\s+(\d+) kB", process_table.read_text("/proc/meminfo"), re.MULTILINE)
-    return int(match.group(1)) // 1024 if match else None
+    """Return the host's available memory in MB, or None if it is unknown or the host does not run Linux."""
+    return host.memory()[1] if process_table.has_proc() else None
 
 
 def _now() -> float:

@@ -20,6 +20,7 @@ import resource
 from typing import TYPE_CHECKING
 
 from ansible_collections.warren.load.plugins.module_utils.node import (
+    cgroup_limits,
     commands,
     containers,
     process_program,
@@ -47,7 +48,7 @@ def gather_facts(path: str, name: str) -> tuple[HostFacts, list[str]]:
         "kernel": system.release,
         "arch": system.machine,
         "cpu_model": _cpu_model(),
-        "cores": os.cpu_count(),
+        "cores": usable_cpus(),
         "memory": total,
         "memory_available": available,
         "disk_free": disk_free(path),
@@ -58,6 +59,11 @@ def gather_facts(path: str, name: str) -> tuple[HostFacts, list[str]]:
         "own_memory": " /proc/meminfo " in process_table.read_text(os.path.join(process_table.PROC, "self/mountinfo")),
         "inotify": _inotify(),
     }
+    machine_cores = os.cpu_count()
+    if facts["cores"] != machine_cores:
+        facts["_machine_cores"] = machine_cores
+    if group := _memory_group():
+        facts["_memory_group"] = group
     labels = {
         "cpu_model": "The CPU's model",
         "memory": "The total memory",
@@ -150,8 +156,43 @@ def _cpu_model() -> str | None:
     return commands.output(["sysctl", "-n", "machdep.cpu.brand_string"]).strip() or platform.processor() or None
 
 
+def usable_cpus() -> float | None:
+    """Return the smallest of the machine's CPUs, our affinity and our cgroups' quota, or None if all are unknown.
+
+    A whole number is an int. /proc/stat counts the whole machine, so a share of it needs os.cpu_count() instead.
+    """
+    counts = [os.cpu_count(), cgroup_limits.cpu_quota()]
+    if hasattr(os, "sched_getaffinity"):
+        counts.append(len(os.sched_getaffinity(0)))
+    smallest = min((count for count in counts if count is not None), default=None)
+    if smallest is None:
+        return None
+    return int(smallest) if smallest == int(smallest) else round(smallest, 3)
+
+
 def memory() -> tuple[int | None, int | None]:
-    """Return the host's total and available memory in MB; each is None if unknown."""
+    """Return the total and available memory in MB, within the limits of our cgroups; each is None if unknown."""
+    total, available = _machine_memory()
+    for limit in cgroup_limits.memory_limits():
+        if total is not None:
+            total = min(total, limit.total // MEGABYTE)
+        if available is not None:
+            available = min(available, limit.available // MEGABYTE)
+    return total, available
+
+
+def _memory_group() -> str | None:
+    """Identify the cgroup whose memory runs out first. Return None if the machine's does, or the cgroup is hidden."""
+    tightest = min(cgroup_limits.memory_limits(), key=lambda limit: limit.available, default=None)
+    if tightest is None:
+        return None
+    available = _machine_memory()[1]
+    if available is None:
+        return None
+    return tightest.group if tightest.available // MEGABYTE < available else None
+
+
+def _machine_memory() -> tuple[int | None, int | None]:
     text = process_table.read_text(os.path.join(process_table.PROC, "meminfo"))
     kilobytes = dict(re.findall(r"^(MemTotal|MemAvailable):\s+(\d+) kB", text, re.MULTILINE))
     if kilobytes:

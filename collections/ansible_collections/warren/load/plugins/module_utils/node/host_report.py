@@ -21,7 +21,8 @@ class HostFacts(TypedDict, total=False):
     kernel: str
     arch: str
     cpu_model: str | None
-    cores: int | None
+    cores: float | None
+    _machine_cores: int | None  # only if a quota or an affinity makes `cores` smaller
     memory: int | None
     memory_available: int | None
     disk_free: int | None
@@ -30,6 +31,7 @@ class HostFacts(TypedDict, total=False):
     machine: str
     process_space: str
     own_memory: bool
+    _memory_group: str  # only if a cgroup's limit leaves less memory than the machine has available
     inotify: dict[str, int] | None
     clock_offset: dict[str, float]
 

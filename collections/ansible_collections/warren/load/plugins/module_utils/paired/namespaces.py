@@ -18,7 +18,7 @@ import sys
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.module_utils.node import commands, state_folder
+from ansible_collections.warren.load.plugins.module_utils.node import commands, host, state_folder
 
 NICE = -15  # of all processes of a round
 # The managers' addresses. Each is at the far end of a link that leaves no namespace of the round (RFC 2544).
@@ -46,8 +46,10 @@ def obstacles() -> Iterator[tuple[str, str]]:
     if sys.platform != "linux":
         yield "does not run Linux", "use a Linux host, for example with -i inventories/lima"
         return
-    if len(os.sched_getaffinity(0)) < 2:
-        yield "has only one CPU available", "use a host with two"
+    cpus = host.usable_cpus() or 1
+    if cpus < 2:
+        amount = "one CPU" if cpus == 1 else f"{cpus} CPUs"
+        yield f"has only {amount} available", "use a host with two"
     if not state_folder.is_root():
         yield "runs the tasks without root", "run them as root, with sudo or ansible_become"
     elif missing := [name for name in ("ip", "unshare") if not shutil.which(name)]:

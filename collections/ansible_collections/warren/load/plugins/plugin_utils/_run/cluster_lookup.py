@@ -14,6 +14,7 @@ from ansible.template import Templar
 
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import POWER_LOSS
 from ansible_collections.warren.load.plugins.module_utils.node import identity, state_folder
+from ansible_collections.warren.load.plugins.module_utils.node.host import usable_cpus
 from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import (
     DataLoader,
     load_extra_vars,
@@ -165,7 +166,7 @@ def derive(
     _forget_changed_hosts(len(magic_variables(variables)["groups"]["all"]))
     defaults, errors, cuts_power = _scenario_settings(variables, templar, loader)
     surroundings = Surroundings(
-        cpus=os.cpu_count(),
+        cpus=usable_cpus(),
         host=host,
         local=templar.template(variables.get("ansible_connection", "")) == "local"
         or host not in magic_variables(variables)["groups"]["all"],

@@ -6,11 +6,11 @@
 
 from __future__ import annotations
 
-import os
 import platform
 
 from ansible.release import __version__ as ansible_version
 
+from ansible_collections.warren.load.plugins.module_utils.node.host import usable_cpus
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import collection_version
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Controller
 
@@ -23,5 +23,13 @@ def describe_controller() -> Controller:
         "python": platform.python_version(),
         "ansible_core": ansible_version,
         "collection": collection_version(),
-        "cpus": os.cpu_count(),
+        "cpus": _whole_cpus(),
     }
+
+
+def _whole_cpus() -> int | None:
+    """Return the usable CPUs as the integer that the results' schema promises: rounded down, but at least 1."""
+    cpus = usable_cpus()
+    if cpus is None:
+        return None
+    return max(1, int(cpus))

@@ -39,7 +39,8 @@ def obstacle(cluster: Settings, children: Children) -> str:
         return "the cluster is not a sandbox on this machine"
     if reason := next((reason for reason, _remedy in namespaces.obstacles()), ""):
         return f"this machine {reason}"
-    if (free := host.memory()[1] or MIN_FREE_MB) < MIN_FREE_MB:
+    free = host.memory()[1]
+    if free is not None and free < MIN_FREE_MB:
         return f"this machine has only {free} MB of free memory"
     if not _can_read_settings(cluster, children):
         return "a playbook without a network cannot read these settings"

@@ -306,11 +306,15 @@ def host_text(host: Host) -> str:
     if host.get("kernel"):
         parts.append(f"kernel {host['kernel']}")
     if host.get("cores") or host.get("cpu_model"):
-        cores = pluralize(int(count), "core") if (count := host.get("cores")) else "cores"
+        cores = _cores_text(count) if (count := host.get("cores")) else "cores"
         parts.append(cores + (f" of {host['cpu_model']}" if host.get("cpu_model") else ""))
     if isinstance(memory := host.get("memory"), (int, float)):
         parts.append(quantity(memory, "MB"))
     return ", ".join(parts) or "not known"
+
+
+def _cores_text(count: float) -> str:
+    return "1 core" if count == 1 else f"{count:g} cores"
 
 
 def _hosts_by_description(environment: Environment) -> list[tuple[str, list[str]]]:

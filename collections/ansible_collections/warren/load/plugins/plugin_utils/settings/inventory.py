@@ -60,7 +60,7 @@ class Surroundings:
     is_file: t.Callable[[str], bool] = os.path.isfile
     is_folder: t.Callable[[str], bool] = os.path.isdir
     services_file: t.Callable[[str], str] = lambda path: ""  # returns the text of a services file
-    cpus: int | None = None  # the number of CPUs on the controller, if known
+    cpus: float | None = None  # the CPUs that the controller may use, if known
     network: t.Callable[[str, str, str], ExistingNetwork | None] = lambda directory, name, cluster: None
 
     def variables_of(self, host: str) -> Variables:

@@ -13,12 +13,12 @@ from __future__ import annotations
 import csv
 import hashlib
 import json
-import os
 import shutil
 
 import pytest
 
 from ansible_collections.warren.load.plugins.action import compare, history, render
+from ansible_collections.warren.load.plugins.module_utils.node.host import usable_cpus
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.history.folder import read_runs
 from ansible_collections.warren.load.tests.support import netns
@@ -113,7 +113,7 @@ def test_its_accepted_run_stays_accepted(series):
 
 @pytest.mark.slow
 @pytest.mark.skipif(not netns.usable(), reason="needs root on Linux, and network namespaces")
-@pytest.mark.skipif((os.cpu_count() or 1) < 2, reason="needs two CPUs")
+@pytest.mark.skipif((usable_cpus() or 1) < 2, reason="needs two CPUs")
 def test_resuming_it_starts_no_run_and_reports_the_same(series, stored, tmp_path):
     place = Place(tmp_path, ROOT / "inventories/sandbox", {})
     # A series is bound to its programs and folders, so the copy gets stand-ins. The program never runs.

@@ -277,6 +277,7 @@ def collect(
     result["sampler"] = sampler_row(own_series, metrics.get(resource_sampling.OWN, {}), settings["interval"])
     if result["sampler"]:
         result["sampler"]["free"] = disk_and_network.free_megabytes(folder)
+        # The busy time is from /proc/stat, so it takes the machine's CPUs, whatever our quota or affinity.
         share = own_cpu_share(
             [own_series, *series.values()], os.path.join(folder, FILES["metrics"]), window, os.cpu_count() or 1
         )

@@ -190,7 +190,9 @@ def cpu(run: Run) -> Iterator[Chart]:
 
 def host_cpu(run: Run) -> Iterator[Chart]:
     """Chart each host's CPU use."""
-    cores = {host_label(host["name"]): host.get("cores") for host in run.get("environment.hosts") or []}
+    hosts = run.get("environment.hosts") or []
+    # The busy time is that of the whole machine, even in a container.
+    cores = {host_label(host["name"]): host.get("_machine_cores", host.get("cores")) for host in hosts}
     curves = {
         process: _peaks(run, _rates(metrics["cpu_busy_s"]), 100 / cores[process.host], cap=100)
         for process, metrics in run.metrics.items()

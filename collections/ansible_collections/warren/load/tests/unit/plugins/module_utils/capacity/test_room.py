@@ -102,7 +102,7 @@ def exact(value, unit):
 
 @pytest.fixture(name="search")
 def fixture_search(monkeypatch):
-    monkeypatch.setattr(trial.os, "cpu_count", lambda: 2)
+    monkeypatch.setattr(trial, "usable_cpus", lambda: 2)
     monkeypatch.setattr(trial, "watch_records", lambda *_: contextlib.nullcontext())
     monkeypatch.setattr(trial, "merge_summaries", lambda *_: None)
     monkeypatch.setattr(trial.TrialRunner, "_poll", mock.AsyncMock(return_value=take_census({}, 0, [], [])))

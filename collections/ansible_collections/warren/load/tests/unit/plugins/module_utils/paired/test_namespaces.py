@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import os
 import shutil
 import subprocess
 import sys
@@ -14,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import state_folder
+from ansible_collections.warren.load.plugins.module_utils.node import host, state_folder
 from ansible_collections.warren.load.plugins.module_utils.paired import namespaces
 from ansible_collections.warren.load.tests.support import netns
 
@@ -23,7 +22,7 @@ from ansible_collections.warren.load.tests.support import netns
 def fit_host(monkeypatch):
     monkeypatch.setattr(sys, "platform", "linux")
     monkeypatch.setattr(state_folder, "is_root", lambda: True)
-    monkeypatch.setattr(os, "sched_getaffinity", lambda _pid: {0, 1}, raising=False)
+    monkeypatch.setattr(host, "usable_cpus", lambda: 2)
     monkeypatch.setattr(shutil, "which", lambda name: name)
     monkeypatch.setattr(namespaces, "ENTER", ["true"])
 
@@ -37,7 +36,7 @@ def reasons():
     [
         (sys, "platform", "darwin", "does not run Linux"),
         (state_folder, "is_root", lambda: False, "runs the tasks without root"),
-        (os, "sched_getaffinity", lambda _pid: {3}, "has only one CPU available"),
+        (host, "usable_cpus", lambda: 1, "has only one CPU available"),
         (shutil, "which", lambda name: name != "ip", "lacks ip"),
         (namespaces, "ENTER", ["sh", "-c", "echo denied >&2; exit 1"], "cannot create namespaces (denied)"),
     ],

@@ -124,6 +124,7 @@ def cluster(tmp_path):
         ({"local": False}, [], 8000, "the cluster is not a sandbox on this machine"),
         ({}, [("does not run Linux", "use a VM")], 8000, "this machine does not run Linux"),
         ({}, [], 900, "this machine has only 900 MB of free memory"),
+        ({}, [], 0, "this machine has only 0 MB of free memory"),
     ],
 )
 def test_why_parts_run_in_turn(cluster, monkeypatch, settings, machine, free_mb, reason):

@@ -42,7 +42,7 @@ def programs(tmp_path):
 
 @pytest.fixture
 def derive(tmp_path, monkeypatch):
-    monkeypatch.setattr("os.cpu_count", lambda: 3)
+    monkeypatch.setattr(cluster_lookup, "usable_cpus", lambda: 3)
 
     def run(managers=5, facts=None, **settings):
         names = [f"manager-{number}" for number in range(1, managers + 1)]
@@ -71,7 +71,7 @@ def test_every_scale_gets_the_managers_that_the_program_can_have(derive, program
 
 
 def test_real_managers_that_would_starve_each_other_become_one(derive, programs, monkeypatch):
-    monkeypatch.setattr("os.cpu_count", lambda: 2)
+    monkeypatch.setattr(cluster_lookup, "usable_cpus", lambda: 2)
     found = derive(scale="medium", binary=programs["tasks"])
     assert (found["errors"], found["manager_hosts"]) == ([], ["manager-1"])
     assert found["_notes"] == [
@@ -84,7 +84,7 @@ def test_real_managers_that_would_starve_each_other_become_one(derive, programs,
     "settings", [{"typed_managers": 3}, {"fault_target": "leader"}, {"scale": "custom"}, {"binary": "simulator"}]
 )
 def test_two_cpus_keep_three_managers_that_are_asked_for_needed_or_cheap(derive, programs, monkeypatch, settings):
-    monkeypatch.setattr("os.cpu_count", lambda: 2)
+    monkeypatch.setattr(cluster_lookup, "usable_cpus", lambda: 2)
     found = derive(**{"scale": "medium", "binary": programs["tasks"], **settings})
     assert (len(found["manager_hosts"]), found["_notes"]) == (3, [])
 
