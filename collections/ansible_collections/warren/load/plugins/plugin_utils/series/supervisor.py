@@ -28,6 +28,7 @@ from pathlib import Path
 CLEANUP = "warren.load.cleanup"
 _NORMAL_EXIT_CODES = (0, 2)  # exit codes of a load test that reached its own cleanup
 _POLL_SECONDS = 0.2
+_MAX_TMPDIR_BYTES = 64  # Ansible creates a Unix socket below TMPDIR, and its whole path may have only 103
 VARIABLES_PIPE = "variables-of-the-parent.yml"  # as in _common/command_line.py
 INVENTORY_PIPE = "inventory-of-the-parent"
 RUN_ID_FILE = "_WARREN_LOAD_RUN_ID_FILE"  # the environment variable that _run/planning.py reads
@@ -79,6 +80,8 @@ def _private_folder(job: Job) -> t.Iterator[list[str]]:
     """
     with tempfile.TemporaryDirectory(prefix="warren-load-", ignore_cleanup_errors=True) as folder:
         os.environ["ANSIBLE_LOCAL_TEMP"] = folder
+        if len(os.fsencode(folder)) <= _MAX_TMPDIR_BYTES:
+            os.environ["TMPDIR"] = folder
         arguments = []
         if variables := job.get("variables"):
             arguments.append(f"--extra-vars=@{_serve(Path(folder, VARIABLES_PIPE), variables)}")

@@ -74,7 +74,7 @@ def test_only_the_run_that_was_killed_is_cleaned_up(tmp_path, monkeypatch):
         return 128 + signal.SIGKILL
 
     job = {"playbook": "load", "arguments": [], "log": str(tmp_path / "run.log"), "own_cluster": False}
-    monkeypatch.setenv(supervisor.RUN_ID_FILE, "")
+    monkeypatch.setattr(os, "environ", dict(os.environ))
     monkeypatch.setattr(sys, "stdin", io.StringIO(json.dumps(job)))
     monkeypatch.setattr(supervisor, "_play", play)
     supervisor.main()
@@ -101,7 +101,7 @@ def test_a_run_is_killed_when_the_controller_closes_stdin(tmp_path):
 
 
 def test_the_run_and_its_cleanup_each_read_all_variables_and_leave_no_temporary_file(monkeypatch):
-    monkeypatch.setenv("ANSIBLE_LOCAL_TEMP", "")
+    monkeypatch.setattr(os, "environ", dict(os.environ))
     job = {"variables": "padding: " + "x" * 200_000, "inventory": "all: {}"}
     with supervisor._private_folder(job) as arguments:
         pipes = [Path(argument.partition("=")[2].removeprefix("@")) for argument in arguments]
