@@ -23,7 +23,9 @@ from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lo
 from ansible_collections.warren.load.plugins.plugin_utils.actions import nested
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import raise_on_signals
+from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import (
+    cleaning_up_after_playbook,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import gate, one_set, sizes, two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.set_report import (
     SetReport,
@@ -152,7 +154,7 @@ class ActionModule(ControllerAction):
             if has_leftovers:
                 launcher.remove_left_nodes(programs["base"].variables() if programs else {})
             if series.method == SIDE_BY_SIDE:
-                with raise_on_signals(), contextlib.closing(host):
+                with contextlib.closing(host):
                     rounds = Rounds(host, programs, lookup_context)
                     stop_reason = SideBySide(series, programs, rounds, display, threshold).run()
             else:
@@ -320,7 +322,12 @@ def _launcher(
     if not cluster["resume"]:
         series.save()
     display.say(f"to continue after an interruption, add -e resume={series.folder.name}")
-    with _lock_series(series, display) as lock, contextlib.closing(display), Supervisors[Progress]() as supervisors:
+    with (
+        cleaning_up_after_playbook(),
+        _lock_series(series, display) as lock,
+        contextlib.closing(display),
+        Supervisors[Progress]() as supervisors,
+    ):
         own_cluster = series.kind != "repeat" or disposable
         launcher = Launcher(
             playbook, series.folder, arguments, inherited | variables, own_cluster, display, lock, supervisors

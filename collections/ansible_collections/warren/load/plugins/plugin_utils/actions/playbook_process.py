@@ -7,10 +7,15 @@ from __future__ import annotations
 
 import contextlib
 import multiprocessing
+import multiprocessing.util
 import os
+import shutil
 import signal
 import sys
+import time
 import typing as t
+
+from ansible import constants
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
@@ -52,6 +57,29 @@ def raise_on_signals() -> Iterator[None]:
     finally:
         for number, handler in previous_handlers.items():
             signal.signal(number, handler)
+
+
+@contextlib.contextmanager
+def cleaning_up_after_playbook() -> Iterator[None]:
+    """Remove the temporary folders of ansible-playbook if a signal kills it during the block, as it then cannot."""
+    with raise_on_signals():
+        try:
+            yield
+        except Ended:
+            if _exits_soon():
+                shutil.rmtree(constants.DEFAULT_LOCAL_TMP, ignore_errors=True)
+                shutil.rmtree(multiprocessing.util.get_temp_dir(), ignore_errors=True)
+            raise
+
+
+def _exits_soon() -> bool:
+    try:
+        for _poll in range(10):
+            playbook_pid()
+            time.sleep(0.05)
+    except Ended:
+        return True
+    return False
 
 
 # Deprecated aliases

@@ -73,8 +73,10 @@ class SeriesDisplay:
             _last_words().write_text(f"{self._name:<{NAME_WIDTH}} {clean(text)}\n", encoding="utf-8")
         try:
             yield
-        finally:
+        except Exception:
             _last_words().unlink(missing_ok=True)
+            raise
+        _last_words().unlink(missing_ok=True)
 
     def on_output(self, progress: Progress, line: str) -> None:
         """Update the progress display from a line of the run's output.
