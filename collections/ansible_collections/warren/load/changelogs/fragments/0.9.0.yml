@@ -12,11 +12,12 @@ breaking_changes:
   - The step ``kill_containers`` fails if Warren lists a crash as ``complete``, or an exit with code 0 as ``failed``.
   - A scorecard fails if a manager leaks goroutines or open files.
   - A replica that gets no record for 60 s fails a run even on a busy host, where the run was ``invalid``.
-  - A run fails if Warren refuses a canary's call, if a resized service does not read back as written, or if a container lacks its service's resources or restart policy.
+  - A run fails if Warren refuses a canary's call, or if a resized service does not read back as written.
+  - A run fails if a container lacks its service's id, resources or restart policy.
 bugfixes:
   - Plans, memory checks, reports and comparisons respect a container's CPU quota, CPU affinity and memory limit.
   - Load tests and scenarios with task files work on ansible-core 2.19.0.
-  - The ansible-runner example no longer keeps the variables of an earlier call. If you used it, delete ``.cache/runner``, which may hold secrets.
+  - The ansible-runner example no longer keeps the variables of an earlier call. Delete ``.cache/runner``, which may hold secrets.
   - The runs of a series get the hosts, groups, settings and connection variables of earlier plays, and ask no cloud API again.
   - A setting whose template varies is evaluated once for a run or a series.
   - A series goes on after one of its runs is killed, and an interrupted one leaves no temporary files.

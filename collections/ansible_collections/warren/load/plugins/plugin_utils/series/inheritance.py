@@ -93,7 +93,7 @@ class Handover:
         magic = magic_variables(variables)
         helper_groups = [name for name in magic["groups"] if name.startswith(PREFIX)]
         helpers = {host for name in helper_groups for host in magic["groups"][name]} - {
-            *magic["groups"]["generators"][:1]
+            *magic["groups"].get("generators", [])[:1]
         }
         hosts = {
             name: _Host(magic["hostvars"], name, play_vars, loader)

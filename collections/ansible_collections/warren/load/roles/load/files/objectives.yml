@@ -655,8 +655,8 @@
   family: containers
   folded: true
   if_missed: "Warren listed {value} with the wrong state after the exit"
-  sentence: The first ended state that Warren lists for a container is `failed` after SIGKILL, and not `failed` after an exit with code 0.
-  junit_name: Warren tells a crash from an exit with code 0.
+  sentence: The first ended state that Warren lists for a container is `failed` after SIGKILL, but not after a clean exit.
+  junit_name: Warren tells a crash from a clean exit.
   source: "Warren's container states; its restart condition on-failure depends on them"
   statistic: count
   path: kill_containers.misreported
@@ -665,7 +665,7 @@
   limits: {target: 0}
   timed: false
   marks: [hollow]
-  if_missing: no poll saw the first ended state of a killed container
+  if_missing: no killed container was listed as ended
 
 - id: containers-replaced
   label: Time to replace

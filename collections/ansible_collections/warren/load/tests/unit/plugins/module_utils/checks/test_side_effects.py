@@ -230,7 +230,7 @@ def test_an_image_update_may_write_a_little_after_its_containers_run(run_steps, 
     with call_times.recording() as calls:
         calls.add("GetService", 0.001)
         run_steps(warren, {"update": STEPS["update"]})
-    assert len(calls.counts()["GetService"]["wrong"]) == wrong
+    assert sum(calls.counts()["GetService"]["wrong"].values()) == wrong
 
 
 async def stale_get(warren, method, request=None, timeout=10.0):

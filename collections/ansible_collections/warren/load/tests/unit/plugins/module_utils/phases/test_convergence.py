@@ -129,7 +129,7 @@ def test_nothing_is_sent_unless_there_is_something_to_measure(cluster, run_phase
     with pytest.raises(ValueError, match="has no services"):
         run_phase(scale, scale.Options(RUN_ID))
     service = cluster.add_service(f"wl-{RUN_ID}-0001", 1)
-    with pytest.raises(ValueError, match="nothing was changed, because 1 of 1 service"):
+    with pytest.raises(ValueError, match="it sent no write, because 1 of 1 service"):
         run_phase(scale, scale.Options(RUN_ID), 0.2)
     cluster.add_container(service)
     with pytest.raises(ValueError, match="changes no service"):

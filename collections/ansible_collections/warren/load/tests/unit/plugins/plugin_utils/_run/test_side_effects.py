@@ -43,11 +43,11 @@ def test_a_run_that_changes_no_service_has_no_such_objective(tmp_path):
 @pytest.mark.parametrize(
     ("harm", "example"),
     [
-        ({"gone": True}, "wl-0002, which it left out, is gone"),
-        ({"written": True, "fields": ["env"]}, "wl-0002 has a different env field"),
+        ({"gone": True}, "wl-0002, to which the step sent no write, is gone"),
+        ({"written": True, "fields": ["env"]}, "wl-0002 has another value in env"),
         (
             {"stopped": 3, "added": 1},
-            "wl-0002, which it left out, lost 3 containers that should have stayed and got 1 container too many",
+            "wl-0002, to which the step sent no write, lost 3 containers that should have stayed and got 1 container too many",
         ),
     ],
 )
