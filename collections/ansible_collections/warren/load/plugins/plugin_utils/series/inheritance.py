@@ -113,7 +113,8 @@ class Handover:
 
     def _extra_vars(self) -> dict[str, object]:
         """Return the variables that outrank a playbook's own in the parent, and must therefore do so in the child."""
-        hosts, extra_vars = list(self._hosts.values()), {}
+        hosts = list(self._hosts.values()) or [self._controller]
+        extra_vars: dict[str, object] = {}
         for name, value in hosts[0].evaluated.items():
             is_uniform = all(name in host.evaluated and host.evaluated[name] == value for host in hosts)
             outranks = name.startswith(PREFIX) and all(name in host.above_inventory for host in hosts)

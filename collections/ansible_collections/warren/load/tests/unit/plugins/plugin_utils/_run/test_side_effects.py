@@ -47,7 +47,8 @@ def test_a_run_that_changes_no_service_has_no_such_objective(tmp_path):
         ({"written": True, "fields": ["env"]}, "wl-0002 has another value in env"),
         (
             {"stopped": 3, "added": 1},
-            "wl-0002, to which the step sent no write, lost 3 containers that should have stayed and got 1 container too many",
+            "wl-0002, to which the step sent no write, lost 3 containers that should have stayed "
+            "and got 1 container too many",
         ),
     ],
 )

@@ -180,6 +180,6 @@ def test_parts_run_in_turn_if_a_password_comes_from_the_network(cluster, tmp_pat
     script.write_text(f"#!/bin/sh\n{check} && echo password\n")
     script.chmod(0o700)
     variables = {"warren_load_state_dir": str(tmp_path / "state")}
-    children = SimpleNamespace(arguments=[f"--vault-password-file={script}"], variables=variables)
+    children = SimpleNamespace(arguments=[f"--vault-password-file={script}"], variables=variables, inventory="")
     reason = "a playbook without a network cannot read these settings" if needs_network else ""
     assert part_namespaces.obstacle(cluster, children) == reason
