@@ -19,6 +19,7 @@ from ansible.template import Templar, is_trusted_as_template
 
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
+from ansible_collections.warren.load.plugins.plugin_utils._run.run import BYSTANDERS, COMPANIONS, SHARERS
 from ansible_collections.warren.load.plugins.plugin_utils.settings import evaluation
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SHORT_NAMES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import SANDBOX_RANGE
@@ -91,22 +92,16 @@ class Handover:
 
     def __init__(self, variables: Variables, play_vars: Variables, loader: DataLoader) -> None:
         magic = magic_variables(variables)
-        helper_groups = [name for name in magic["groups"] if name.startswith(PREFIX)]
-        helpers = {host for name in helper_groups for host in magic["groups"][name]} - {
-            *magic["groups"].get("generators", [])[:1]
-        }
-        hosts = {
-            name: _Host(magic["hostvars"], name, play_vars, loader)
-            for name in magic["groups"]["all"]
-            if name not in helpers or name in _nodes(magic["groups"])
-        }
+        helpers = {host for group in (COMPANIONS, BYSTANDERS) for host in magic["groups"].get(group, ())}
+        names = [name for name in magic["groups"]["all"] if name not in helpers]
+        hosts = {name: _Host(magic["hostvars"], name, play_vars, loader) for name in names}
         # Each run adds the helpers and the namespace hosts that it needs.
         self._hosts = {name: host for name, host in hosts.items() if not host.is_namespace}
         self._controller = hosts.get("localhost") or _Host(magic["hostvars"], "localhost", play_vars, loader)
         self.groups = {
-            group: [name for name in names if name in self._hosts]
-            for group, names in magic["groups"].items()
-            if group not in ("all", "ungrouped", *helper_groups)
+            group: [name for name in members if name in self._hosts]
+            for group, members in magic["groups"].items()
+            if group not in ("all", "ungrouped", COMPANIONS, BYSTANDERS, SHARERS)
         }
         self._typed = ansible_compat.load_extra_vars(loader).keys() & self._controller.evaluated.keys()
         self.extra_vars = self._extra_vars()
@@ -141,10 +136,6 @@ class Handover:
         typed = {name: host.evaluated[name] for name in self._typed}
         untyped = {name: value for name, value in host.evaluated.items() if name not in typed}
         return {**host.others, **untyped, **({_EVALUATED: typed} if typed else {})}
-
-
-def _nodes(groups: Mapping[str, Collection[str]]) -> set[str]:
-    return {*groups.get("managers", ()), *groups.get("workers", ())}
 
 
 def _has_template(value: object) -> bool:

@@ -200,11 +200,13 @@ def test_hosts_and_groups_of_earlier_plays_reach_the_runs(series):
         parent.inventory.groups["workers"].add_host(parent.inventory.get_host("m3"))
         parent.inventory.add_group("warren_load_companions")
         parent.inventory.add_host("helper", "warren_load_companions")
+        parent.inventory.add_group("warren_load_sharers")
+        parent.inventory.add_host("g2", "warren_load_sharers")
         parent.inventory.reconcile_inventory()
 
     series.start("repeat", prepare=prepare)
     groups = series.child().inventory.get_groups_dict()
-    assert (groups["workers"], sorted(groups["all"])) == (["w1", "m3"], ["g", "m1", "m2", "m3", "w1"])
+    assert (groups["workers"], sorted(groups["all"])) == (["w1", "m3"], ["g", "g2", "m1", "m2", "m3", "w1"])
 
 
 def test_a_connection_variable_may_refer_to_the_import_s_variables_and_stays_encrypted(series):
