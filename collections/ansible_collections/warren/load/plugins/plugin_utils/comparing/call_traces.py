@@ -127,7 +127,7 @@ def _places(side: _Samples, common_functions: set[str], method: str) -> dict[tup
         stack_owner = owner(stack, common_functions)
         if not (stack_owner.function and _works_for(method, stack, stack_owner)):
             continue
-        for callee in {stack_owner.callee, ""}:
+        for callee in dict.fromkeys((stack_owner.callee, "")):
             place = places.setdefault((stack_owner.function, callee), _Place())
             place.samples[stack_owner.location] += round(count)
             place.longest = max(place.longest, side.longest.get(stack, 0.0))

@@ -115,7 +115,7 @@ def _problem(document: Results, leaks: Sequence[_Usage]) -> Problem:
     measurements = document["measurements"]
     worst = _worst_by_resource(leaks)
     managers = list(dict.fromkeys(leak.manager for leak in leaks))
-    title = f"{all_of(managers)} leaked {all_of([_NOUNS[leak.resource] for leak in worst])}"
+    title = f"{all_of(managers)} leaked {all_of([_NOUNS[leak.resource] for leak in worst])}."
     prefixes = tuple(prefix for leak in worst for prefix in _FINDING_PREFIXES[leak.resource])
     covered = [Finding.from_row(row) for row in document["findings"] if row["id"].startswith(prefixes)]
     return Problem(

@@ -19,6 +19,7 @@ from .replay import Entry, Replay, some_ids
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
 
+    from ansible_collections.warren.load.plugins.module_utils.checks.writes import Service
     from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 
     from .model import History, Measurements
@@ -88,7 +89,7 @@ def _history(
     if not entries:
         return None
     if service and example.counted:
-        entries.append(_count(example, replay))
+        entries.append(_count(service, example.until, replay))
     if example.found is not None:
         entries.append({"at": None, "kind": "audit", "found": example.found})
     omitted = max(0, len(entries) - MAX_ENTRIES)
@@ -127,9 +128,7 @@ def _runtime_entries(lives: Mapping[str, Entry]) -> Iterator[Entry]:
         yield {"at": min(members)[0], "kind": "runtime", "source": source, "event": event, "code": code, **ids}
 
 
-def _count(example: examples.Example, replay: Replay) -> Entry:
-    service, moment = example.service, example.until
-    assert service is not None
+def _count(service: Service, moment: float, replay: Replay) -> Entry:
     statuses, groups = replay.nodes_at(moment), defaultdict[tuple[str, str], int](int)
     for record in replay.records_at(service, moment):
         if record.state.desired == "running":

@@ -59,7 +59,7 @@ class Schedule:
     @functools.cached_property
     def _first_cut(self) -> str:
         for step in self.steps:
-            fault = t.cast("FaultPlan", step["settings"].get("fault") or self.run["fault"]) if "fault" in step else None
+            fault = t.cast(FaultPlan, step["settings"].get("fault") or self.run["fault"]) if "fault" in step else None
             if fault and fault["kind"] == POWER_LOSS:
                 return step["fault"]["keys"]["probe"]
         return ""

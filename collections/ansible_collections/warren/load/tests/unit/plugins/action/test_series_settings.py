@@ -186,7 +186,10 @@ def test_variables_from_a_pipe_are_passed_on(series, tmp_path):
 
 def test_facts_reach_only_the_host_that_has_them(series):
     facts = {"warren_load_log_file": "/logs/m1", "ansible_user": "ops", "ansible_host": "192.0.2.1", "token": "s3cret"}
-    prepare = lambda parent: parent.manager.set_nonpersistent_facts("m1", facts)  # noqa: E731
+
+    def prepare(parent):
+        parent.manager.set_nonpersistent_facts("m1", facts)
+
     assert series.start("repeat", inventory="ansible_user=root", prepare=prepare) == "started"
     child = series.child()
     assert [child.value(name, "m1") for name in facts] == ["/logs/m1", "ops", "192.0.2.1", None]

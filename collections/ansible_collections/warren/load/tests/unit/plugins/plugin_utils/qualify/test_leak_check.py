@@ -53,7 +53,7 @@ def test_a_manager_without_a_metrics_page_is_judged_by_its_files():
 def test_leaked_goroutines_fail_with_their_place_even_if_another_manager_was_not_counted():
     result = leak_check.check(run(manager(goroutines=20), manager("manager-2", retained={}), sites=[site(200)]))
     assert (result.judged, result.text) == (True, "goroutines 35 to 235, files 17 to 17")
-    assert (result.problem.verdict, result.problem.title) == ("fail", "manager-1 leaked goroutines")
+    assert (result.problem.verdict, result.problem.title) == ("fail", "manager-1 leaked goroutines.")
     growth, place = result.problem.evidence
     assert "from 35 goroutines before the load to 235 after it" in growth
     assert place == "200 of the goroutines are in api.(*Server).ListContainers (server.go:726)."
@@ -70,7 +70,10 @@ def test_leaked_files_are_named():
     leaking = manager("manager-2", files=5)
     leaking["retained"]["open_files"]["most_common"] = {"name": "socket:[*]", "count": 56}
     result = leak_check.check(run(manager(), leaking))
-    assert (result.text, result.problem.title) == ("goroutines 35 to 35, files 17 to 67", "manager-2 leaked open files")
+    assert (result.text, result.problem.title) == (
+        "goroutines 35 to 35, files 17 to 67",
+        "manager-2 leaked open files.",
+    )
     assert result.problem.evidence[-1] == "56 of the open files are socket:[*]."
     assert [finding.id for finding in result.problem.findings] == ["rising-open-files"]
 
