@@ -94,7 +94,9 @@ class Schedule:
             return 0
         if self.run.get("long_list"):
             return read_back.LONG_LIST
-        return read_back.CREATES if self.run.get("ours") else read_back.CREATES_ON_RUNNING_CLUSTER
+        # A search may find that the cluster holds fewer services than there would be canaries.
+        has_room = self.run.get("ours") and not any(phase_of(step).name == "capacity" for step in self.steps)
+        return read_back.CREATES if has_room else read_back.CREATES_ON_RUNNING_CLUSTER
 
     @property
     def ends_without_manager(self) -> bool:

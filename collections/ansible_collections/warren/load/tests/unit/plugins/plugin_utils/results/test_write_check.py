@@ -99,3 +99,7 @@ def test_a_run_owes_the_read_back(tmp_path, keep, lives, verdict):
             result["measurements"]["read_back"]["lives"] = lives
 
     assert objective(replay(tmp_path, "load", edit, keep=keep), "wrong-replies")["verdict"] == verdict
+
+
+def test_a_search_sends_few_canaries_because_the_cluster_may_hold_few_services(tmp_path):
+    assert make_run(tmp_path, "capacity").schedule.creates_read_back == 20
