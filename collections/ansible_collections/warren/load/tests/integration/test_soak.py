@@ -92,7 +92,7 @@ def test_what_grows_or_ends_while_a_load_is_held_is_found(sandbox: Sandbox, brie
     assert run.rc == 2
     assert any("cluster init" in command for command in sandbox.processes().values())
     results, verdicts = judged(sandbox)
-    assert failed(verdicts) == ["containers-running", "containers-stable", *HELD]
+    assert failed(verdicts) == ["calls-refused", "containers-running", "containers-stable", *HELD]
     resources, held = results["measurements"]["resources"], results["measurements"]["hold"]
     assert resources["memory_growth"]["low"] > 60  # of 120 MB a minute
     assert resources["goroutines_growth"]["low"] > 100  # of 240 a minute

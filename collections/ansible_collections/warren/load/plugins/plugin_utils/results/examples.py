@@ -143,7 +143,9 @@ def _refused(miss: _Miss) -> Example | None:
         text for row in rows_at(miss.measurements, "rpcs.rows") if row["refused"] for text in tree_at(row, "errors")
     }
     errors |= set(tree_at(miss.measurements, "create.causes"))
-    for service in miss.replay.ledger.by_name.values():
+    # The load's own creates have an objective of their own.
+    wants_canary = objective_id(miss.judgement) == "calls-refused"
+    for service in sorted(miss.replay.ledger.by_name.values(), key=lambda service: service.is_canary != wants_canary):
         for write in service.writes:
             if write.outcome != ACKNOWLEDGED and not errors.isdisjoint((write.error, without_ids(write.error))):
                 return Example(service, until=write.last_heard)
