@@ -498,7 +498,8 @@ def _read_sockets(process: str, datagrams: bool = False, port: int = 0) -> list[
             for row in rows
             if len(row) > 9 and row[3] in (listen_state, connected_state) and row[1].endswith(suffix)
         ]
-    return sockets
+    # The kernel can repeat a row if other sockets open while the table is read.
+    return list(dict.fromkeys(sockets))
 
 
 def _decode(address: str) -> str:

@@ -81,6 +81,22 @@ def test_clients_count_as_connections_but_dialing_one_address_again_and_again_do
 
 
 @needs_proc
+def test_a_socket_that_the_kernel_lists_twice_counts_once(monkeypatch):
+    read_text = process_table.read_text
+
+    def repeat_rows(path):
+        head, newline, rows = read_text(path).partition("\n")
+        return head + newline + rows * 2
+
+    with contextlib.ExitStack() as stack:
+        server = stack.enter_context(socket.create_server(("127.0.0.1", 0)))
+        connect(stack, server)
+        expected = open_files.count_connections(os.getpid())
+        monkeypatch.setattr(process_table, "read_text", repeat_rows)
+        assert open_files.count_connections(os.getpid()) == expected >= 2
+
+
+@needs_proc
 def test_a_sampled_process_that_leaks_files_beside_new_connections(tmp_path):
     target = resource_sampling.Target("manager-1", pid=os.getpid())
     with contextlib.ExitStack() as stack:
