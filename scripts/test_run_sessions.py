@@ -219,15 +219,15 @@ def test_a_flaky_test_fails(tmp_path):
     ("number", "sessions"), [(signal.SIGINT, ["tests", "other"]), (signal.SIGTERM, ["tests"]), (None, ["tests"])]
 )
 def test_a_run_stops_what_it_started_and_nothing_else(tmp_path, number, sessions):
-    with subprocess.Popen(["sleep", "120"]) as bystander:
+    with subprocess.Popen(["sleep", "120"]) as unrelated:
         runner = start_runner(tmp_path, DETACHING % (120 if number else 0), *sessions)
         file = tmp_path / "pids"
         pids = eventually(lambda: file.exists() and file.read_text().split(), 120, lambda: "the test started")
         if number:
             os.killpg(runner.pid, number)
         runner.communicate(timeout=90)
-        survived = bystander.poll() is None
-        bystander.kill()
+        survived = unrelated.poll() is None
+        unrelated.kill()
     assert [pid for pid in pids if process_table.start_time(int(pid))] == []
     assert (tmp_path / "torn-down").exists()
     assert survived

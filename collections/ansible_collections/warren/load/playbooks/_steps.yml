@@ -23,7 +23,7 @@
 - name: Run the steps
   hosts: >-
     {{ (groups['generators'] | default([]))[:1] + groups['warren_load_companions'] | default([]) + groups['warren_load_sharers'] | default([])
-       + groups['warren_load_bystanders'] | default([]) }}
+       + groups['warren_load_standby'] | default([]) }}
   strategy: "ansible.builtin.{{ 'free' if 'warren_load_companions' in groups or 'warren_load_sharers' in groups else 'linear' }}"
   gather_facts: false
   tags: [load]
@@ -33,7 +33,7 @@
         name: warren.load.load
         tasks_from: run/lane
         rolespec_validate: false
-      when: "'warren_load_bystanders' not in group_names and 'warren_load_sharers' not in group_names"
+      when: "'warren_load_standby' not in group_names and 'warren_load_sharers' not in group_names"
 
     - name: Send the shares of the other generators
       ansible.builtin.import_role:
@@ -43,17 +43,17 @@
       when: "'warren_load_sharers' in group_names"
 
     # Ansible drops a host from the play if one of the user's tasks on it cannot reach another host.
-    # Only another host in the same play can restore a dropped host, so the play has an idle extra host, the bystander.
+    # Only another host in the same play can restore a dropped host, so the play has an idle extra host, the standby.
     - name: Wait for the other hosts, and record which were dropped
       ansible.builtin.import_role:
         name: warren.load.load
         tasks_from: run/stand_by
         rolespec_validate: false
-      when: "'warren_load_bystanders' in group_names"
+      when: "'warren_load_standby' in group_names"
 
     - name: Bring back the hosts that were dropped
       ansible.builtin.meta: clear_host_errors
-      when: "'warren_load_bystanders' in groups"
+      when: "'warren_load_standby' in groups"
 
 - name: Clean up
   hosts: generators[0]

@@ -35,15 +35,15 @@ def _run(*argv: str) -> str | None:
     return commands.run(argv, TIMEOUT)[1]
 
 
-def _bystander_refusal(ask: FaultRequest, *, all_ports: bool) -> str | None:
+def _other_warren_refusal(ask: FaultRequest, *, all_ports: bool) -> str | None:
     """Return a refusal if a fault for a node of ours would also hit someone else's Warren on the host, else None."""
     if ask.anyway or not (ask.pid_file and identity.running_record(ask.pid_file)):
         return None
-    bystanders = [pid for pid in identity.foreign_nodes() if all_ports or traffic.sockets(pid, ask)]
-    if not bystanders:
+    other_pids = [pid for pid in identity.foreign_nodes() if all_ports or traffic.sockets(pid, ask)]
+    if not other_pids:
         return None
     return (
-        f"Fault `{ask.kind}` would also hit another Warren (process {bystanders[0]}) on the host of {ask.name}: set "
+        f"Fault `{ask.kind}` would also hit another Warren (process {other_pids[0]}) on the host of {ask.name}: set "
         "warren_load_fault to `pause`, or warren_load_fault_anyway to true."
     )
 
@@ -92,8 +92,8 @@ class Cut(Kind):
             return (
                 "Fault `cut` needs the program ip: install iproute2 on the host, or set warren_load_fault to `pause`."
             )
-        if bystander_refusal := _bystander_refusal(ask, all_ports=False):
-            return bystander_refusal
+        if refusal := _other_warren_refusal(ask, all_ports=False):
+            return refusal
         if probe_error := port_rule_error():
             return (
                 "Fault `cut` needs routing rules that match on a port, but this kernel or iproute2 rejects them "
@@ -195,8 +195,8 @@ class PacketLoss(Kind):
                 f"Fault `packet_loss` needs separate hosts: the traffic of {ask.name} does not leave its host; use "
                 "inventory netns, or set warren_load_fault to `pause`."
             )
-        if bystander_refusal := _bystander_refusal(ask, all_ports=True):
-            return bystander_refusal
+        if refusal := _other_warren_refusal(ask, all_ports=True):
+            return refusal
         if used_interfaces and ask.interface and ask.interface not in used_interfaces:
             return (
                 f"Fault `packet_loss` on {ask.interface} would miss {ask.name}, whose traffic uses "

@@ -52,8 +52,8 @@ def check(run: Run, host: Host) -> None:
 
 def _check_forks(run: Run, scenario: PreparedScenario) -> None:
     lanes, forks = len({step["host"] for step in scenario["steps"]}), int(run.variables.get("ansible_forks"))
-    needs_bystander = lanes > 1 and any(step["phase"] == TASKS for step in scenario["steps"])
-    if lanes + needs_bystander > forks:
+    needs_standby = lanes > 1 and any(step["phase"] == TASKS for step in scenario["steps"])
+    if lanes + needs_standby > forks:
         raise ScenarioError(
             f"Scenario {scenario['name']} runs {lanes} steps at the same time, but Ansible has only {forks} forks: "
             f"run it with --forks {lanes + 1} or more."

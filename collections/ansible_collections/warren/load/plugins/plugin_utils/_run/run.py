@@ -40,7 +40,7 @@ from .worker_kinds import WorkerCounts, count_workers, for_real_workers
 MARGIN = 600.0  # seconds added to the cluster lock's lifetime, to cover the work outside the steps
 SHARED_STEP_MARGIN = 300.0  # extra seconds allowed for the load generators to wait for each other in a shared step
 MAX_SAMPLES = 7200  # the maximum number of samples per process while a load is held
-COMPANIONS, SHARERS, BYSTANDERS = "warren_load_companions", "warren_load_sharers", "warren_load_bystanders"
+COMPANIONS, SHARERS, STANDBY = "warren_load_companions", "warren_load_sharers", "warren_load_standby"
 
 cached = functools.cached_property
 CLUSTER_LOOKUP = "{{ lookup('warren.load.cluster') }}"  # the default of load_cluster

@@ -32,14 +32,14 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.step import St
 from . import abort, after_power_cut, capture_requests, faults
 from .lanes import MAIN, Lanes
 from .relay import FirstGeneratorRelay
-from .run import BYSTANDERS, COMPANIONS, SHARERS, Run
+from .run import COMPANIONS, SHARERS, STANDBY, Run
 from .stage_host import Host, StageError, require_success
 from .state import Lifetime, Result
 from .watch import sockets_on
 
 NAME = re.compile(r"[a-z][a-z0-9_]{0,39}")
 MOST_MEASUREMENTS = 100
-BYSTANDER = "step-bystander"
+STANDBY_HOST = "step-standby"
 
 
 def lanes_of(run: Run, sleep: Callable[[float], None]) -> Lanes:
@@ -74,15 +74,15 @@ def companions(run: Run) -> dict[str, str]:
 
 
 def helper_hosts(run: Run) -> list[dict[str, str]]:
-    """Return the extra hosts that the play needs to run the steps: any additional generators, and the "bystander".
+    """Return the extra hosts that the play needs to run the steps: any additional generators, and the standby.
 
-    The bystander is an idle local host. Its job is to add the generator back to the play if Ansible drops it during
+    The standby is an idle local host. Its job is to add the generator back to the play if Ansible drops it during
     the user's tasks.
     """
     if run.check_mode or run.errors:
         return []
-    bystander = [{"name": BYSTANDER, "group": BYSTANDERS, "connection": "local"}] if run.has_user_tasks else []
-    return [{"name": name, "group": SHARERS} for name in run.generators[1:]] + bystander
+    standby = [{"name": STANDBY_HOST, "group": STANDBY, "connection": "local"}] if run.has_user_tasks else []
+    return [{"name": name, "group": SHARERS} for name in run.generators[1:]] + standby
 
 
 def arguments(run: Run, step: Step) -> dict[str, object]:

@@ -78,7 +78,7 @@ def _if_stranded(evidence: Evidence, finding: Finding) -> Finding:
 
 @_for_each_fault
 @about("containers")
-def bystanders(evidence: Evidence) -> Iterator[Finding]:
+def healthy_containers_stopped(evidence: Evidence) -> Iterator[Finding]:
     """Report the healthy containers that Warren stopped although the fault did not hit their workers."""
     count = evidence.count("loss.bystanders")
     if not count or not evidence.count("loss.ready_end"):  # if all workers were lost, lost_workers() says so

@@ -70,7 +70,7 @@ def containers(evidence: Evidence) -> Iterator[Finding]:
     if evidence.get("await.settled") is not False:
         for sentence in texts_at(evidence.measurements, "invariants.examples.skipped"):
             yield Finding("nodes-skipped", "problem", sentence.removesuffix("."))
-    yield from fault_rules.bystanders(evidence)
+    yield from fault_rules.healthy_containers_stopped(evidence)
     faults = (episode for episode in fault_episodes.each(evidence.measurements) if count_at(episode, "loss.bystanders"))
     explained = sum(count_at(episode, "loss.bystanders", "recovery.bystanders_starting") or 0 for episode in faults)
     if evidence.count("invariants.containers_changed") <= explained:

@@ -19,7 +19,7 @@ from ansible.template import Templar, is_trusted_as_template
 
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
-from ansible_collections.warren.load.plugins.plugin_utils._run.run import BYSTANDERS, COMPANIONS, SHARERS
+from ansible_collections.warren.load.plugins.plugin_utils._run.run import COMPANIONS, SHARERS, STANDBY
 from ansible_collections.warren.load.plugins.plugin_utils.settings import evaluation
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SHORT_NAMES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import SANDBOX_RANGE
@@ -92,7 +92,7 @@ class Handover:
 
     def __init__(self, variables: Variables, play_vars: Variables, loader: DataLoader) -> None:
         magic = magic_variables(variables)
-        helpers = {host for group in (COMPANIONS, BYSTANDERS) for host in magic["groups"].get(group, ())}
+        helpers = {host for group in (COMPANIONS, STANDBY) for host in magic["groups"].get(group, ())}
         names = [name for name in magic["groups"]["all"] if name not in helpers]
         hosts = {name: _Host(magic["hostvars"], name, play_vars, loader) for name in names}
         # Each run adds the helpers and the namespace hosts that it needs.
@@ -101,7 +101,7 @@ class Handover:
         self.groups = {
             group: [name for name in members if name in self._hosts]
             for group, members in magic["groups"].items()
-            if group not in ("all", "ungrouped", COMPANIONS, BYSTANDERS, SHARERS)
+            if group not in ("all", "ungrouped", COMPANIONS, STANDBY, SHARERS)
         }
         self._typed = ansible_compat.load_extra_vars(loader).keys() & self._controller.evaluated.keys()
         self.extra_vars = self._extra_vars()

@@ -12,7 +12,7 @@
   no_log: true
   loop: "{{ lookup('warren.load._run', 'companions') | dict2items }}"
 
-- name: Add the other generators and the bystander
+- name: Add the other generators and the standby
   ansible.builtin.add_host:
     name: "{{ item.name }}"
     groups: "{{ item.group }}"

@@ -269,7 +269,7 @@ def test_a_cut_spares_the_users_warren_on_the_same_port(start, port, monkeypatch
     monkeypatch.setattr(identity, "running_record", bool)
     for cut in (port, 1):
         ask = network.FaultRequest("cut", "w", "pid.json", addresses=[f"192.0.2.1:{cut}"], anyway=anyway)
-        assert bool(network._bystander_refusal(ask, all_ports=False)) is (refused and cut == port)
+        assert bool(network._other_warren_refusal(ask, all_ports=False)) is (refused and cut == port)
 
 
 @linux

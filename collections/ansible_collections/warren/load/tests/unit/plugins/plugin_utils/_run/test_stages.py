@@ -454,10 +454,10 @@ def test_a_silent_containerd_is_named_once(run):
     assert tasks.host.said == ["await      containerd on worker-1 does not answer (timed out)"]
 
 
-def test_the_bystander_joins_only_a_run_with_task_files_and_no_error(run):
+def test_the_standby_joins_only_a_run_with_task_files_and_no_error(run):
     assert steps.helper_hosts(run(MODULES)) == []
     own = run(OWN)
-    assert [host["name"] for host in steps.helper_hosts(own)] == [steps.BYSTANDER]
+    assert [host["name"] for host in steps.helper_hosts(own)] == [steps.STANDBY_HOST]
     own.fail("preflight", "No.")
     assert (steps.helper_hosts(own), steps.companions(own), watch.profilers_to_signal(own)) == ([], {}, [])
 

@@ -624,7 +624,7 @@ WASTED_CPU = {"process": "m1", "what": "cpu", "used": 90, "allowed": 10, "calls"
             ["0 of 3 containers ran", "First error logged by w1: no shim"],
         ),
         (
-            fault_rules.bystanders,
+            fault_rules.healthy_containers_stopped,
             {"loss": {"bystanders": 2, "ready_end": 1, "targets": ["w1"]}},
             ["Warren stopped 2 healthy containers on workers that the fault on w1 did not hit"],
         ),

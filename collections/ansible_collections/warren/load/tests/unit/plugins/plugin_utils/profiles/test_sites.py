@@ -198,7 +198,7 @@ def test_a_blocked_goroutine_is_the_holder_only_if_several_dumps_lack_it(free, n
     assert ("holder" in site) == named
 
 
-def test_a_lock_that_is_always_contended_blames_no_bystander():
+def test_a_lock_that_is_always_contended_blames_no_other_function():
     assert "holder" not in next(sites.goroutine_dump_sites([dump(LOCKED, LOCKED, HOLDING)] * 8))
 
 
