@@ -49,7 +49,7 @@ def _failing_section(document: Results) -> Iterator[Entry]:
     text = f"{rate}/min; {failing['leaked']} of {failing['records']} records ended over {age}s ago"
     yield main_fact("Leaked Records", text if rate else f"not known: no container ended over {age}s ago")
     if limit := describe_reply_limit(failing):
-        yield fact("Limit", limit)
+        yield fact("Reply Size Limit", limit)
 
 
 def _describe_kind(kind: ServiceKind) -> str:

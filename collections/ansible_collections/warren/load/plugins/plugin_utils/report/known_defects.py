@@ -55,6 +55,6 @@ def section(document: Results) -> Iterator[Entry]:
             yield fact(label, ", ".join(names))
             yield from (fact(f"  {name}", text_at(rows[name], "note")) for name in names)
     if unlisted_absent := [name for name in absent if name not in fixed]:
-        yield fact("Keep Them Out", f"-e warren_load_fixed={','.join([*fixed, *unlisted_absent])}")
+        yield fact("To Fail on a Relapse", f"-e warren_load_fixed={','.join([*fixed, *unlisted_absent])}")
     if untested:
         yield fact("Listed, but Not Tested", ", ".join(untested))

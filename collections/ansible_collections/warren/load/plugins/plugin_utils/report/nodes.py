@@ -113,7 +113,8 @@ def section(document: Results) -> Iterator[Entry]:
         if any(finding.get("id") == "placement" and finding["severity"] != "note" for finding in document["findings"])
         else main_fact
     )
-    yield make_fact("Spread", counts_text(counts) + (", summed over all rounds" if in_rounds(measurements) else ""))
+    rounds_text = ", summed over all rounds" if in_rounds(measurements) else ""
+    yield make_fact("Containers per Node", counts_text(counts) + rounds_text)
     if slowest := slowest_text(document):
         yield make_fact("Slowest to Start", slowest)
     yield from _missed_deadlines(tree_at(measurements, "hollow"))

@@ -76,7 +76,7 @@ GROWTH = {"process": "manager-1", "function": "store.Put", "per_service": {"valu
         (
             "create",
             {"failing": FAILING | {"reply_limit_in": 600, "fullest_node": "a"}},
-            "Limit",
+            "Reply Size Limit",
             "In about 10 min, the records of a",
         ),
         (

@@ -111,7 +111,7 @@ def test_nothing_is_offered_if_the_run_s_inventory_and_binary_are_unknown(piled)
 
 
 def test_the_spread_counts_nodes_without_containers(piled):
-    assert facts(piled) == {"Spread": "10 nodes with 0 to 150 containers (median 0), 9 with none"}
+    assert facts(piled) == {"Containers per Node": "10 nodes with 0 to 150 containers (median 0), 9 with none"}
 
 
 def test_every_format_has_the_spread_and_the_slowest_node(spread, tmp_path):
