@@ -49,7 +49,7 @@ help:
 	@echo "make test-pythons lint and sanity on the oldest and the newest supported Python, pylint on those between"
 	@echo "make test ONLY=macos           unit, contract and survival tests in a stand-in for macOS; needs root on Linux"
 	@echo "make benchmark    counts, error rates, and costs beside the previous release; set WARREN_BINARY for all"
-	@echo "make confusion    how often verdicts are right, with and without defects: updates docs/trust.md"
+	@echo "make confusion    how often verdicts are right, with and without defects: updates tests/benchmark/README.md"
 	@echo "make coverage     the controller's statements that no test of CI runs; ARGS=unit for some tests only"
 	@echo "make constraints  put the newest versions of all packages and their hashes into constraints.txt"
 	@echo "make fuzz         gives every parser 10 000 inputs that nobody wrote"

@@ -329,7 +329,7 @@ def coverage(session: nox.Session) -> None:
 
 @nox.session(python=False)
 def confusion(session: nox.Session) -> None:
-    """How often verdicts are right, with and without defects. Updates docs/trust.md."""
+    """How often verdicts are right, with and without defects. Updates tests/benchmark/README.md."""
     environment = {"PYTHONPATH": os.path.abspath("collections")}
     session.run("python", "-m", "ansible_collections.warren.load.tests.confusion", *session.posargs, env=environment)
 

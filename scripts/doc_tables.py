@@ -50,7 +50,9 @@ def default(option: dict[str, t.Any]) -> str:
 
 
 def meaning(text: str) -> str:
-    """A setting's description, without the sentences about its type that repeat the rest."""
+    """A setting's description, without the sentences about its type that a reader can do without."""
+    text = re.sub(r" (Integer|Number), [01] or more\.", "", text)
+    text = re.sub(r"(Duration in \w+), [01] or more\.", r"\1.", text)
     if text.startswith("Whether "):
         text = text.replace(" Boolean.", "")
     if choices := re.search(r" One of ((?:`[^`]+`(?:, )?)+)\.", text):
@@ -110,25 +112,26 @@ def path_cell(path: str) -> str:
     return (f"`` {path} ``" if "`" in path else f"`{path}`").replace("|", "\\|")
 
 
-def objective_table(rows: list[dict[str, t.Any]]) -> str:
-    """A table of objectives, without the columns that would say nothing about any of them."""
+def objective_table(rows: list[dict[str, t.Any]], details: dict[str, list[str]]) -> str:
+    """A table of objectives with the columns of ``details``, except those that are empty."""
     columns = {
         "id": [f"`{row['id']}`" for row in rows],
         "label": [row["label"] for row in rows],
-        "passes if": [plain(row["sentence"]) for row in rows],
-        "statistic": [row["statistic"] for row in rows],
-        **{level: [limit(row, level) for row in rows] for level in ("target", "acceptable", "critical")},
+        **{name: cells for name, cells in details.items() if any(cells)},
         "path": [path_cell(row["path"]) for row in rows],
     }
-    shown = {name: cells for name, cells in columns.items() if set(cells) - {"", "count"}}
-    return table(list(shown), [list(cells) for cells in zip(*shown.values(), strict=True)])
+    return table(list(columns), [list(cells) for cells in zip(*columns.values(), strict=True)])
 
 
 def _by_kind(rows: list[dict[str, t.Any]]) -> str:
     """One table of the objectives with limits, and one of those that demand an exact count."""
-    limited = objective_table([row for row in rows if row["direction"] != "equal"])
-    exact = objective_table([row for row in rows if row["direction"] == "equal"])
-    return f"{limited}\n\nThese counts allow no deviation:\n\n{exact}"
+    tables = []
+    if limited := [row for row in rows if row["direction"] != "equal"]:
+        limits = {level: [limit(row, level) for row in limited] for level in ("target", "acceptable", "critical")}
+        tables.append(objective_table(limited, limits))
+    if exact := [row for row in rows if row["direction"] == "equal"]:
+        tables.append(objective_table(exact, {"passes if": [plain(row["sentence"]) for row in exact]}))
+    return "\n\n".join(tables)
 
 
 def _of_load_tests(row: dict[str, t.Any]) -> bool:
@@ -142,7 +145,7 @@ def objectives() -> str:
 
 def advisory_objectives() -> str:
     """A row for each objective that counts only on request."""
-    return objective_table(built_in(advisory=True))
+    return _by_kind(built_in(advisory=True))
 
 
 def scenario_objectives() -> str:
@@ -151,7 +154,7 @@ def scenario_objectives() -> str:
     for row in built_in():
         if not _of_load_tests(row):
             groups.setdefault(" and ".join(row["scenarios"]), []).append(row)
-    return "\n\n".join(f"### {names}\n\n{objective_table(rows)}" for names, rows in groups.items())
+    return "\n\n".join(f"### {names}\n\n{_by_kind(rows)}" for names, rows in groups.items())
 
 
 def excuses() -> str:

@@ -16,6 +16,7 @@ PAGES = sorted(
         ROOT / "CONTRIBUTING.md",
         COLLECTION / "README.md",
         ROOT / "ARCHITECTURE.md",
+        COLLECTION / "tests/benchmark/README.md",
         *(COLLECTION / "docs").glob("*.md"),
         *(COLLECTION / "roles").glob("*/README.md"),
     ]
@@ -58,6 +59,12 @@ def test_a_type_is_left_out_only_if_the_description_has_it() -> None:
     assert doc_tables.meaning("`a` is fast. One of `a`, `b`.") == "`a` is fast. One of `a`, `b`."
 
 
+def test_a_range_is_left_out_only_if_it_is_obvious() -> None:
+    assert doc_tables.meaning("Number of workers. Integer, 0 or more.") == "Number of workers."
+    assert doc_tables.meaning("The wait. Duration in hours, 1 or more.") == "The wait. Duration in hours."
+    assert doc_tables.meaning("The rate. Number, 10 or more.") == "The rate. Number, 10 or more."
+
+
 def test_limits_are_written_with_their_direction_and_scales() -> None:
     row = {"direction": "below", "unit": "MB", "limits": {"target": 256, "critical": 512}}
     row["scales"] = {"large": {"target": 512}, "massive": {"target": 512}}
@@ -71,27 +78,28 @@ def test_limits_are_written_with_their_direction_and_scales() -> None:
     assert doc_tables.limit(equal, "target") == "= `a.b`"
 
 
-def test_every_objective_is_listed_once_with_its_label_and_meaning() -> None:
+def test_every_objective_is_listed_once_with_its_limits_or_its_meaning() -> None:
     page = (COLLECTION / "docs/objectives.md").read_text(encoding="utf-8")
     for row in (*doc_tables.built_in(), *doc_tables.built_in(advisory=True)):
         assert row["label"], row["id"]
         assert re.fullmatch(r"(\S+ ){3,}\S+\.", row["sentence"]), row["id"]
-        assert page.count(f"| `{row['id']}` | {row['label']} | {row['sentence']} |") == 1, row["id"]
+        meaning = row["sentence"] if row["direction"] == "equal" else doc_tables.limit(row, "target")
+        assert page.count(f"| `{row['id']}` | {row['label']} | {meaning} |") == 1, row["id"]
 
 
 @pytest.mark.parametrize(
     ("page", "outputs"),
     [
-        (README, ["scorecards/green", "runs/slow-scheduler"]),
-        (COLLECTION / "docs/verdicts.md", ["runs/passing"]),
-        (COLLECTION / "docs/qualify.md", ["scorecards/green"]),
+        (README, ["scorecards/with-worker", "runs/slow-scheduler"]),
+        (COLLECTION / "docs/verdicts.md", ["runs/passing", "runs/workers-stay-unused"]),
+        (COLLECTION / "docs/qualify.md", ["scorecards/with-worker"]),
     ],
 )
 def test_sample_output_is_what_a_run_prints(page: Path, outputs: list[str]) -> None:
     samples = re.findall(r"```text\n(.*?)```", page.read_text(encoding="utf-8"), re.DOTALL)
     for sample, output in zip(samples, outputs, strict=True):
         golden = COLLECTION / f"tests/unit/plugins/plugin_utils/golden/{output}.txt"
-        assert set(sample.splitlines()) <= set(golden.read_text(encoding="utf-8").splitlines())
+        assert set(sample.splitlines()) - {"…"} <= set(golden.read_text(encoding="utf-8").splitlines())
 
 
 def test_the_readme_is_short_and_links_the_index() -> None:

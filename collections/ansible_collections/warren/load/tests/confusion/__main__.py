@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How often verdicts are right: runs every case with fresh seeds, prints a table, and sums it up in docs/trust.md.
+"""How often verdicts are right: runs every case with fresh seeds, prints a table, and sums it up in PAGE.
 
     python -m ansible_collections.warren.load.tests.confusion [--clean 300] [--defect 150] [--folder .cache/confusion]
 
@@ -26,7 +26,7 @@ from pathlib import Path
 from .cases import CASES, judged
 
 COLLECTION = Path(__file__).parents[2]
-PAGE = COLLECTION / "docs/trust.md"
+PAGE = COLLECTION / "tests/benchmark/README.md"
 MARK = "<!-- error rates -->"
 MISSED = "misses the goal"
 ALARMS, MISSES = 0.01, 0.02  # goals: shares of clean runs and of runs with a defect that may be judged wrongly
@@ -98,7 +98,7 @@ def table(done: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[str, bool]:
 
 
 def summary(done: t.Sequence[t.Mapping[str, t.Any]]) -> str:
-    """Sum up the table for the manual: the totals, each case with a wrong verdict, and the precision."""
+    """Sum up the table for PAGE: the totals, each case with a wrong verdict, and the precision."""
     runs = Counter((run["case"], run["scale"]) for run in done)
     wrong = Counter((run["case"], run["scale"]) for run in done if run["wrong"])
     healthy = {case.name for case in CASES if case.clean}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a verdict has to be, written down before any run: the cases of docs/trust.md."""
+"""What a verdict has to be, written down before any run."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A small part of the cases of docs/trust.md, with fixed seeds; `make confusion` runs all of it."""
+"""A small part of the cases of tests/confusion, with fixed seeds; `make confusion` runs all of it."""
 
 from __future__ import annotations
 

@@ -83,7 +83,7 @@ _RUNNING, _WAITING = (*_DELAYED, ev.in_state("running")), (*_DELAYED, ev.unless(
 _OWN_MEMORY = (ev.same_kind_of_node, ev.unless(ev.peak_was_mapped))
 _AS_SEEN = Bound("as many as showed the defect", ev.times_seen)
 _GIVEN_UP = Bound(
-    "two replacements for each container that the fault ended; three if most replacements never started",
+    "2 replacements for each of the load's containers that Warren stopped (3 if most replacements never started)",
     ev.replacements_after_outage,
 )
 
@@ -189,7 +189,7 @@ CAUSES = (
         ("update-finished", "phase rolling_update"),
         (ev.few_got_the_old_image,),
         up_to=Bound(
-            f"{ev.MAX_OLD_IMAGES} services that kept a container with the old image, if most services finished",
+            f"{ev.MAX_OLD_IMAGES} services that still run the old image. Most services must finish the update",
             lambda case: case.number("rolling_update.old_image"),
         ),
     ),

@@ -5,7 +5,7 @@
 """Test how each measurement changed between two sets of runs. PRIVATE to the collection.
 
 Each run is one observation; for side-by-side runs, each round is. The tests use logarithms, so a change is a ratio.
-Values that can be zero or negative are compared by their difference instead. See docs/figures.md for the method.
+Values that can be zero or negative are compared by their difference instead.
 """
 
 from __future__ import annotations

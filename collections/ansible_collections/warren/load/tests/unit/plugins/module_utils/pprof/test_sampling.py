@@ -239,7 +239,7 @@ def test_a_leak_hides_where_the_same_function_replaces_what_it_holds():
     assert found_leaks(math.ceil(smallest_detectable_leak(FINE)), FINE, 40, kept=4000) < 0.5
 
 
-# Three rounds of 50 services, each of which leaves one object: what docs/soak.md says of it.
+# Three rounds of 50 services, each of which leaves one object: what tests/benchmark/README.md says of it.
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("size", "period", "least", "most"),

@@ -47,7 +47,11 @@ def anew(stored):
     rows = [dataclasses.replace(row, scenarios=()) for row in ROWS if row.id in applied]
     judged = judge(stored["measurements"], stored["audit"], rows, scale=run["scale"], marks=run["marks"])
     given = [finding["sentence"] for finding in stored["findings"] if finding["id"] == "given"]
-    return assemble(stored | {"marks": run["marks"], "phases": run["phases"], "judgement": judged, "findings": given})
+    options = stored | {"marks": run["marks"], "phases": run["phases"], "judgement": judged, "findings": given}
+    document = assemble(options)
+    if "histories" in stored:  # they come from the journal, which is not stored here
+        document["histories"] = stored["histories"]
+    return document
 
 
 def summary_text(document):
