@@ -34,6 +34,8 @@ from .events import BACK, EDITED, EXCUSED, HIT, KILLED, LOST, UNDELETED, intact
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
 
+    _Event = Mapping[str, t.Any]  # a line of the journal, as JSON gives it
+
 Period = tuple[float, float]
 """A start and an end in Unix time. The end is infinite if it has not come."""
 
@@ -146,41 +148,60 @@ class History:
                 periods[container.id] = period[0], None if for_good else period[1]
         return periods
 
-    def _apply(self, event: Mapping[str, t.Any]) -> None:
-        kind, event_time = event["event"], float(event["t"])
+    def _apply(self, event: _Event) -> None:
+        kind = event["event"]
         if kind == "create":
             self._creates[event["service"]] = event
-        elif kind in ("created", "found") and event["service"] in self._creates:
-            name, create = event["service"], self._creates[event["service"]]
-            self.services[event["id"]] = Service(
-                event["id"], name, int(create["replicas"]), create.get("mode") == GLOBAL, bool(run_id_of_failing(name))
-            )
+        elif kind in ("created", "found"):
+            self._add_service(event)
         elif kind in self.writes:
             self.writes[kind].update(event["services"])
         elif kind == "delete":
-            for service in filter(None, map(self.services.get, event["ids"])):
-                service.deleted = min(service.deleted, event_time)
+            self._apply_delete(event)
         elif kind == EDITED:
-            for service in filter(None, map(self.services.get, event["ids"])):
-                service.edited = min(service.edited, float(event["since"]))
+            self._apply_edit(event)
         elif kind == HIT:
-            period = float(event["since"]), float(event.get("until") or math.inf)
-            self._hits[event["node"]].append((period, float(event.get("back") or math.inf)))
+            self._hits[event["node"]].append((_period(event), _end_time(event.get("back"))))
         elif kind == KILLED:
-            self.killed |= dict.fromkeys(event["ids"], (float(event["since"]), float(event.get("until") or math.inf)))
+            self.killed |= dict.fromkeys(event["ids"], _period(event))
         elif kind == BACK:
-            for node, back_at in event["at"].items():
-                self._silences[node].append((float(event["since"]), float(back_at or math.inf)))
+            self._apply_silences(event)
         elif kind == EXCUSED and event.get("phase") == "capacity":
-            open_ended = self._overloads and self._overloads[-1][1] == math.inf
-            since = self._overloads.pop()[0] if open_ended else float(event["since"])
-            self._overloads.append((since, float(event.get("until") or math.inf)))
+            self._apply_overload(event)
         elif kind == MOVED:
             self._apply_moves(event["to"], float(event["at"]))
         elif kind in (CAME, RECORDS):
             self._apply_poll(event)
         else:
             self._apply_rollout(event)
+
+    def _add_service(self, event: _Event) -> None:
+        name = event["service"]
+        create = self._creates.get(name)
+        if create is None:
+            return
+        self.services[event["id"]] = Service(
+            event["id"], name, int(create["replicas"]), create.get("mode") == GLOBAL, bool(run_id_of_failing(name))
+        )
+
+    def _apply_delete(self, event: _Event) -> None:
+        deleted_at = float(event["t"])
+        for service in filter(None, map(self.services.get, event["ids"])):
+            service.deleted = min(service.deleted, deleted_at)
+
+    def _apply_edit(self, event: _Event) -> None:
+        for service in filter(None, map(self.services.get, event["ids"])):
+            service.edited = min(service.edited, float(event["since"]))
+
+    def _apply_silences(self, event: _Event) -> None:
+        for node, back_at in event["at"].items():
+            self._silences[node].append((float(event["since"]), _end_time(back_at)))
+
+    def _apply_overload(self, event: _Event) -> None:
+        """Add a period of overload. If the last one has not ended, the new one replaces it and keeps its start."""
+        open_ended = self._overloads and self._overloads[-1][1] == math.inf
+        since = self._overloads.pop()[0] if open_ended else float(event["since"])
+        self._overloads.append((since, _end_time(event.get("until"))))
 
     def _apply_poll(self, event: Mapping[str, t.Any]) -> None:
         polled_at = float(event["at"])
@@ -223,3 +244,12 @@ class History:
                 service.rollouts[-1:] = [(since, event_time) for since, _until in service.rollouts[-1:]]
         elif kind == "retired":
             self._retired.update(container for ids in event["of"].values() for container in ids)
+
+
+def _period(event: _Event) -> Period:
+    return float(event["since"]), _end_time(event.get("until"))
+
+
+def _end_time(moment: float | None) -> float:
+    """Return the end of a period, which is infinite if the event gives none."""
+    return float(moment or math.inf)

@@ -20,6 +20,8 @@ if t.TYPE_CHECKING:
 
     from .messages import ContainerRecord
 
+    _Event = dict[str, t.Any]  # a line of the journal, as JSON gives it
+
 EVENT = "containers"
 RECORDS = "records"  # the journal event for changes in container records, written by record_watch.py
 MOVED = "moved"  # the journal event for containers whose record names another node than before
@@ -90,40 +92,79 @@ def service_histories(events: Iterable[dict[str, t.Any]]) -> list[ServiceRow]:
     For a resized or updated service, ``rollouts`` lists [start time, convergence time, replicas] for each rollout, and
     ``retired`` lists any containers that the rollouts stopped. Times are Unix times, or None if unknown.
     """
-    creates: dict[str, ServiceRow] = {}  # the services whose create was sent, by name
-    rows: dict[str, ServiceRow] = {}
+    histories = _Histories()
     for event in events:
-        name, kind, event_time = str(event.get("service", "")), event.get("event"), event.get("t")
-        if kind == "create" and name:
-            creates.setdefault(name, {"sent": event_time, "replicas": event.get("replicas")})
-            if run_id_of_failing(name):
-                creates[name]["failing"] = True
-        elif event.get("id") and name in creates:
-            _row(rows, str(event["id"])).update(creates[name])
-        elif kind == "probed" and event.get("id"):
-            _row(rows, str(event["id"]))["probe"] = True
-        elif kind == "delete":
-            for service_id in event.get("ids") or []:
-                row = _row(rows, str(service_id))
-                row["deleted"] = row["deleted"] or event_time
-        elif kind == EVENT:
-            for service_id, ids in (event.get("of") or {}).items():
-                _row(rows, str(service_id))["ids"] += [str(container_id) for container_id in ids]
-        elif kind == "rollout":
-            for service_id, replicas in event["replicas"].items():
-                _row(rows, str(service_id)).setdefault("rollouts", []).append([event_time, None, replicas])
-        elif kind == "rolled-out":
-            for service_id in event["converged"]:
-                for rollout in _row(rows, str(service_id)).get("rollouts", [])[-1:]:
-                    rollout[1] = event_time
-        elif kind == "retired":
-            for service_id, ids in event["of"].items():
-                _row(rows, str(service_id)).setdefault("retired", []).extend(ids)
-        elif kind == RECORDS:
-            for service_id, count in (event.get("of") or {}).items():
-                _row(rows, str(service_id))["running"].append((event["at"], count))
+        histories.apply(event)
     # Remove duplicate ids: two concurrent phases may both have journaled the same container.
-    return [{**row, "ids": list(dict.fromkeys(row["ids"]))} for row in rows.values() if row["ids"]]
+    return [{**row, "ids": list(dict.fromkeys(row["ids"]))} for row in histories.rows.values() if row["ids"]]
+
+
+class _Histories:
+    """Builds a row for each service from journal events."""
+
+    def __init__(self) -> None:
+        self.rows: dict[str, ServiceRow] = {}  # by service id
+        self._creates: dict[str, ServiceRow] = {}  # the services whose create was sent, by name
+
+    def apply(self, event: _Event) -> None:
+        kind = event.get("event")
+        name = str(event.get("service", ""))
+        if kind == "create" and name:
+            self._apply_create(name, event)
+        elif event.get("id") and name in self._creates:
+            self._row(event["id"]).update(self._creates[name])
+        elif kind == "probed" and event.get("id"):
+            self._row(event["id"])["probe"] = True
+        elif kind == "delete":
+            self._apply_delete(event)
+        elif kind == EVENT:
+            self._apply_containers(event)
+        elif kind == "rollout":
+            self._start_rollouts(event)
+        elif kind == "rolled-out":
+            self._finish_rollouts(event)
+        elif kind == "retired":
+            self._apply_retired(event)
+        elif kind == RECORDS:
+            self._apply_running_counts(event)
+
+    def _apply_create(self, name: str, event: _Event) -> None:
+        self._creates.setdefault(name, {"sent": event.get("t"), "replicas": event.get("replicas")})
+        if run_id_of_failing(name):
+            self._creates[name]["failing"] = True
+
+    def _apply_delete(self, event: _Event) -> None:
+        for service_id in event.get("ids") or []:
+            row = self._row(service_id)
+            row["deleted"] = row["deleted"] or event.get("t")
+
+    def _apply_containers(self, event: _Event) -> None:
+        for service_id, ids in (event.get("of") or {}).items():
+            self._row(service_id)["ids"] += [str(container_id) for container_id in ids]
+
+    def _start_rollouts(self, event: _Event) -> None:
+        for service_id, replicas in event["replicas"].items():
+            self._row(service_id).setdefault("rollouts", []).append([event.get("t"), None, replicas])
+
+    def _finish_rollouts(self, event: _Event) -> None:
+        for service_id in event["converged"]:
+            if rollouts := self._row(service_id).get("rollouts"):
+                rollouts[-1][1] = event.get("t")
+
+    def _apply_retired(self, event: _Event) -> None:
+        for service_id, ids in event["of"].items():
+            self._row(service_id).setdefault("retired", []).extend(ids)
+
+    def _apply_running_counts(self, event: _Event) -> None:
+        for service_id, count in (event.get("of") or {}).items():
+            self._row(service_id)["running"].append((event["at"], count))
+
+    def _row(self, service_id: object) -> ServiceRow:
+        """Return a service's row, and add it if it is new."""
+        key = str(service_id)
+        if key not in self.rows:
+            self.rows[key] = {"id": key, "sent": None, "replicas": None, "deleted": None, "ids": [], "running": []}
+        return self.rows[key]
 
 
 def nodes_of(events: Iterable[dict[str, t.Any]]) -> dict[str, str]:
@@ -145,12 +186,6 @@ def ids_by_run(runs_dir: str) -> dict[str, list[str]]:
     return {
         name: [container_id for row in rows for container_id in row["ids"]] for name, rows in histories.items() if rows
     }
-
-
-def _row(rows: dict[str, ServiceRow], service_id: str) -> ServiceRow:
-    return rows.setdefault(
-        service_id, {"id": service_id, "sent": None, "replicas": None, "deleted": None, "ids": [], "running": []}
-    )
 
 
 # Deprecated aliases
