@@ -225,46 +225,86 @@ def _find_defects(
     replies: Sequence[Reply], times: _CallTimes, ledger: Ledger, lag: float
 ) -> Iterator[tuple[Reply, list[Defect]]]:
     """Check the replies, and yield each with its list of defects."""
-    lists: dict[tuple[str, bytes], list[tuple[Reply, list[Defect], set[str]]]] = {}
     records = _RecordChecks(ledger, lag + CLOCK_SLACK)
-    retired: set[str] = set()
-    purged: set[str] = set()
-    interned: dict[str, str] = {}  # interns the item keys, so that the replies share one copy of each string
+    lists = _ListChecks(times, lag)
     for reply in replies:
         try:
             content = decode_reply(reply.method, reply.data)
         except WarrenError:
-            yield (
-                reply,
-                [Defect("cannot be decoded", f"returned {pluralize(len(reply.data), 'byte')} that do not decode")],
-            )
+            detail = f"returned {pluralize(len(reply.data), 'byte')} that do not decode"
+            yield reply, [Defect("cannot be decoded", detail)]
             continue
         if reply.method in LISTS:
             items = getattr(content, f"{LISTS[reply.method]}s")
-            defects = list(records.of_list(reply.method, items))
-            listed_keys = {interned.setdefault(key, key) for key in (_key(reply.method, item) for item in items)}
-            for item in (item for item in items if not must_stay(item)):
-                (retired if is_revivable(item) else purged).add(_key(reply.method, item))
-            lists.setdefault((reply.method, reply.request), []).append((reply, defects, listed_keys))
+            lists.add(reply, items, list(records.of_list(reply.method, items)))
         elif reply.method in ("GetService", "UpdateService"):
             yield reply, list(records.of_single(reply, content.service))
-    for (method, _request), versions in lists.items():
+    yield from lists.compare()
+
+
+class _Listing(t.NamedTuple):
+    """A list reply, with the keys of its items and the defects of its records."""
+
+    reply: Reply
+    keys: set[str]
+    defects: list[Defect]
+
+
+class _ListChecks:
+    """Finds the items that a list reply omits, although an earlier and a later reply to the same request have them."""
+
+    def __init__(self, times: _CallTimes, lag: float) -> None:
+        self._times = times
+        self._lag = lag
+        self._listings: dict[tuple[str, bytes], list[_Listing]] = {}  # by method and request
+        self._retired: set[str] = set()
+        self._purged: set[str] = set()
+        self._interned: dict[str, str] = {}  # interns the item keys, so that the replies share one copy of each string
+
+    def add(self, reply: Reply, items: Sequence[object], defects: list[Defect]) -> None:
+        """Remember which items a reply lists, and the defects found in it so far."""
+        keys: set[str] = set()
+        for item in items:
+            key = _key(reply.method, item)
+            keys.add(self._interned.setdefault(key, key))
+            if must_stay(item):
+                continue
+            if is_revivable(item):
+                self._retired.add(key)
+            else:
+                self._purged.add(key)
+        self._listings.setdefault((reply.method, reply.request), []).append(_Listing(reply, keys, defects))
+
+    def compare(self) -> Iterator[tuple[Reply, list[Defect]]]:
+        """Yield each reply with its defects, including the items that it omits."""
+        for listings in self._listings.values():
+            spans = self._spans(listings)
+            for listing in listings:
+                listing.defects.extend(self._omissions(listing, spans))
+                yield listing.reply, listing.defects
+
+    def _spans(self, listings: list[_Listing]) -> dict[str, tuple[float, float]]:
+        """Return the Unix times between which an item must be listed, for the items that some of the replies lack."""
+        if not math.isfinite(self._lag) or len(listings) < 2:
+            return {}
         spans: dict[str, tuple[float, float]] = {}
-        if math.isfinite(lag) and len(versions) > 1:
-            always_listed = set.intersection(*(listed_keys for _reply, _defects, listed_keys in versions))
-            for reply, _defects, listed_keys in versions:
-                first_done, last_sent = times.span(reply)
-                for key in listed_keys - always_listed - purged:
-                    since, until = spans.get(key, (first_done, last_sent))
-                    spans[key] = min(since, first_done), max(until, last_sent)
-        noun = LISTS[method]
-        for reply, defects, listed_keys in versions:
-            for key, (since, until) in spans.items():
-                if since < until and key not in listed_keys:
-                    detail = f"returned {pluralize(len(listed_keys), noun)} without {key.partition(' ')[0]}"
-                    detail += ", which it listed before and after"
-                    defects.append(Defect(f"lacks a {noun}", detail, since, until, key if key in retired else ""))
-            yield reply, defects
+        always_listed = set.intersection(*(listing.keys for listing in listings))
+        for listing in listings:
+            first_done, last_sent = self._times.span(listing.reply)
+            for key in listing.keys - always_listed - self._purged:
+                since, until = spans.get(key, (first_done, last_sent))
+                spans[key] = min(since, first_done), max(until, last_sent)
+        return spans
+
+    def _omissions(self, listing: _Listing, spans: dict[str, tuple[float, float]]) -> Iterator[Defect]:
+        noun = LISTS[listing.reply.method]
+        listed_keys = listing.keys
+        for key, (since, until) in spans.items():
+            if since < until and key not in listed_keys:
+                detail = f"returned {pluralize(len(listed_keys), noun)} without {key.partition(' ')[0]}"
+                detail += ", which it listed before and after"
+                revived = key if key in self._retired else ""
+                yield Defect(f"lacks a {noun}", detail, since, until, revived)
 
 
 def _key(method: str, item: t.Any) -> str:
