@@ -154,6 +154,41 @@ def _judge_row(
     fail_at: str,
     marks: t.Sequence[str],
 ) -> Judgement:
+    judgement = _blank_judgement(row, marks)
+    if row.disabled:
+        judgement |= {"note": SWITCHED_OFF, "disabled": True}
+        return judgement
+    if _is_required(row, measurements, marks):
+        judgement["required"] = True
+    limits = _resolve_limits(row, measurements, scale)
+    if isinstance(limits, str):
+        judgement["note"] = limits
+        return judgement
+    _record_limits(judgement, row, limits, fail_at)
+    for mark in marks:
+        if mark in row.not_judged_with:
+            judgement["note"] = row.not_judged_with[mark]
+            return judgement
+    figure = search(row.path, measurements)
+    measured = parse_measurement(figure, row)
+    if isinstance(measured, str):
+        _record_unusable(judgement, row, figure, measured)
+        return judgement
+    check = LimitCheck(row, limits, fail_at)
+    inconclusive_reason = None
+    # With too few samples for the percentile, the largest sample may decide instead.
+    if measured.max is not None and row.direction == "below" and quantile_of(row.statistic):
+        if measured.max <= measured.value or not check.fails(measured.max):
+            row, measured = percentile_to_maximum(row, measured)
+            judgement |= {"label": row.label, "statistic": row.statistic}
+            check = LimitCheck(row, limits, fail_at)
+        elif not check.fails(measured.value):
+            inconclusive_reason = too_few_samples_note(row, measured)
+    return _judge_value(judgement, row, measured, check, measurements, audit, inconclusive_reason)
+
+
+def _blank_judgement(row: Row, marks: t.Sequence[str]) -> Judgement:
+    """Return a judgement that describes the objective, and has no value or verdict yet."""
     judgement: Judgement = {
         "id": row.id,
         "family": row.family,
@@ -188,45 +223,41 @@ def _judge_row(
         judgement["objective"] = row.objective
     if row.folded:
         judgement["folded"] = True
-    if row.disabled:
-        judgement |= {"note": SWITCHED_OFF, "disabled": True}
-        return judgement
-    if _is_required(row, measurements, marks):
-        judgement["required"] = True
+    return judgement
+
+
+def _resolve_limits(row: Row, measurements: Tree, scale: str) -> dict[str, float] | str:
+    """Return the objective's limits as numbers, or a note if a limit names a measurement that cannot be used."""
     limits: dict[str, float] = {}
     for level, limit in row.limits_at(scale).items():
-        parsed_limit = (
-            parse_measurement(search(limit, measurements), row) if isinstance(limit, str) else Measured(limit)
-        )
-        if isinstance(parsed_limit, str):
-            judgement["note"] = f"its limit, {limit}, {parsed_limit}"
-            return judgement
-        limits[level] = parsed_limit.value
-    judgement["limits"] = {"target": limits["target"]} if row.direction == "equal" else limits
-    judgement["limit"] = limits[
-        "target" if row.direction == "equal" else DECIDING_LIMIT[failing_level(limits, fail_at)]
-    ]
-    for mark in marks:
-        if mark in row.not_judged_with:
-            judgement["note"] = row.not_judged_with[mark]
-            return judgement
-    figure = search(row.path, measurements)
-    measured = parse_measurement(figure, row)
-    if isinstance(measured, str):
-        if as_dict(figure).get("unjudged"):
-            judgement["exempt"] = True
-        judgement["note"] = measured if measured != "was not measured" else row.if_missing or f"{row.path} {measured}"
-        return judgement
-    check, inconclusive_reason = LimitCheck(row, limits, fail_at), ""
-    if measured.max is not None and row.direction == "below" and quantile_of(row.statistic):
-        if measured.max <= measured.value or not check.fails(measured.max):
-            row, measured = percentile_to_maximum(row, measured)
-            judgement |= {"label": row.label, "statistic": row.statistic}
-        elif not check.fails(measured.value):
-            inconclusive_reason = too_few_samples_note(row, measured)
-    return _judge_value(
-        judgement, row, measured, LimitCheck(row, limits, fail_at), measurements, audit, inconclusive_reason
-    )
+        if not isinstance(limit, str):
+            limits[level] = limit
+            continue
+        measured = parse_measurement(search(limit, measurements), row)
+        if isinstance(measured, str):
+            return f"its limit, {limit}, {measured}"
+        limits[level] = measured.value
+    return limits
+
+
+def _record_limits(judgement: Judgement, row: Row, limits: dict[str, float], fail_at: str) -> None:
+    """Fill in the judgement's limits, and the one that separates pass from fail."""
+    if row.direction == "equal":
+        judgement["limits"] = {"target": limits["target"]}
+        judgement["limit"] = limits["target"]
+    else:
+        judgement["limits"] = limits
+        judgement["limit"] = limits[DECIDING_LIMIT[failing_level(limits, fail_at)]]
+
+
+def _record_unusable(judgement: Judgement, row: Row, figure: object, reason: str) -> None:
+    """Note in the judgement why its measurement cannot be judged."""
+    if as_dict(figure).get("unjudged"):
+        judgement["exempt"] = True
+    if reason == "was not measured":
+        judgement["note"] = row.if_missing or f"{row.path} {reason}"
+    else:
+        judgement["note"] = reason
 
 
 def _judge_value(
@@ -236,7 +267,7 @@ def _judge_value(
     check: LimitCheck,
     measurements: Tree,
     audit: object,
-    inconclusive_reason: str,
+    inconclusive_reason: str | None,
 ) -> Judgement:
     """Fill in the judgement's value and verdict, and return it. ``inconclusive_reason`` makes it inconclusive."""
     judgement |= {"value": measured.value, "low": measured.low, "high": measured.high, "at_least": measured.at_least}

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import math
 import re
+import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import (
     convert,
@@ -62,32 +63,44 @@ def parse_measurement(figure: object, row: Row) -> Measured | str:
         return "no call was answered" if fields.get("missing") else "was not measured"
     if fields.get("unjudged"):
         return str(fields["unjudged"])
-    # Reject booleans: a JMESPath expression such as "a == b && c" can yield false, which must not be judged as 0.
-    if isinstance(value, bool) or not isinstance(value, (int, float)) or not math.isfinite(value):
+    if not _is_number(value):
         return "is not a number"
     factor = convert(1.0, str(fields.get("unit") or row.measured_in or row.unit), row.unit)
     if factor is None:
         return f"was measured in {fields.get('unit')}, not in {row.unit}"
-    if value < 0 and not (row.signed or row.statistic in _SIGNED or dimension(row.unit) == "growth"):
-        explanation = (
-            "a clock was adjusted, or two clocks differ"
-            if dimension(row.unit) == "time"
-            else "the measurement is faulty"
-        )
-        return f"{quantity(float(value) * factor, row.unit)} is impossible: {explanation}"
+    if value < 0 and not _may_be_negative(row):
+        return _impossible_value_note(float(value) * factor, row.unit)
+    return _from_fields(float(value) * factor, fields, factor)
+
+
+def _is_number(value: object) -> t.TypeGuard[float]:
+    # Reject booleans: a JMESPath expression such as "a == b && c" can yield false, which must not be judged as 0.
+    return isinstance(value, (int, float)) and not isinstance(value, bool) and math.isfinite(value)
+
+
+def _may_be_negative(row: Row) -> bool:
+    return row.signed or row.statistic in _SIGNED or dimension(row.unit) == "growth"
+
+
+def _impossible_value_note(value: float, unit: str) -> str:
+    cause = "a clock was adjusted, or two clocks differ" if dimension(unit) == "time" else "the measurement is faulty"
+    return f"{quantity(value, unit)} is impossible: {cause}"
+
+
+def _from_fields(value: float, fields: dict[str, object], factor: float) -> Measured:
+    """Return ``value`` with the interval and caveats in ``fields``. ``factor`` converts those to the value's unit."""
 
     def scaled(name: str) -> float | None:
         entry = fields.get(name)
-        if isinstance(entry, bool) or not isinstance(entry, (int, float)) or not math.isfinite(entry):
-            return None
-        return float(entry) * factor
+        return float(entry) * factor if _is_number(entry) else None
 
     def count(name: str) -> int | None:
         entry = fields.get(name)
         return entry if isinstance(entry, int) and not isinstance(entry, bool) else None
 
+    starved = fields.get("starved")
     return Measured(
-        value=float(value) * factor,
+        value=value,
         low=scaled("low"),
         high=scaled("high"),
         n=count("n"),
@@ -101,7 +114,7 @@ def parse_measurement(figure: object, row: Row) -> Measured | str:
         complete=fields.get("complete") is not False,
         capped=str(fields.get("capped") or ""),
         timers=scaled("timers") or 0.0,
-        starved=float(starved) if isinstance(starved := fields.get("starved"), (int, float)) else None,
+        starved=float(starved) if isinstance(starved, (int, float)) else None,
         example=str(fields.get("example") or ""),
     )
 

@@ -242,32 +242,14 @@ def search(path: str, measurements: object) -> object:
 def _parse_row(entry: object, position: int, shape: Fields | None) -> Row:
     if not isinstance(entry, dict):
         raise ObjectiveError(f"Objective number {position} is not a mapping: write 'id: ...', 'path: ...' and so on.")
-    name = f"Objective '{entry['id']}'" if isinstance(entry.get("id"), str) else f"Objective number {position}"
-    name = f"{entry['origin']}: {name}" if "origin" in entry else name
-    for key in entry:
-        if key not in _KEYS:
-            raise ObjectiveError(f"{name} has the unknown key '{key}': the valid keys are {', '.join(_KEYS)}.")
-    for key in REQUIRED:
-        if key not in entry:
-            raise ObjectiveError(f"{name} has no '{key}': add it.")
-    for key in _STRING_KEYS:
-        if key in entry and not (isinstance(entry[key], str) and entry[key].strip()):
-            raise ObjectiveError(f"{name}: '{key}' must be a string, not {entry[key]!r}.")
-    for key in _BOOLEAN_KEYS:
-        if key in entry and not isinstance(entry[key], bool):
-            raise ObjectiveError(f"{name}: '{key}' must be true or false, not {entry[key]!r}.")
+    name = _name_in_errors(entry, position)
+    _check_keys(name, entry)
+    _check_types(name, entry)
     if not _ID.match(entry["id"]):
         raise ObjectiveError(
             f"{name}: write the id in lower case letters, digits and single hyphens, such as manager-memory."
         )
-    for key, choices in (("direction", DIRECTIONS), ("family", causes.FAMILIES)):
-        if key in entry and entry[key] not in choices:
-            raise ObjectiveError(f"{name}: {key} '{entry[key]}' is unknown: use {', '.join(choices)}.")
-    for unit in (entry["unit"], entry.get("measured_in")):
-        if unit and unit not in UNITS:
-            raise ObjectiveError(f"{name}: unit '{unit}' is unknown: use one of {', '.join(UNITS)}.")
-    if entry.get("each", KINDS[0]) not in KINDS:
-        raise ObjectiveError(f"{name}: each '{entry['each']}' is unknown: use {' or '.join(KINDS)}.")
+    _check_choices(name, entry)
     label = entry.get("label", entry["id"].replace("-", " ").capitalize())
     if len(label) > 22:
         raise ObjectiveError(f"{name}: the label '{label}' is longer than 22 characters: shorten it.")
@@ -282,13 +264,9 @@ def _parse_row(entry: object, position: int, shape: Fields | None) -> Row:
         for scale, overrides in _parse_mapping(name, "scales", entry.get("scales"), SCALES).items()
     }
     not_judged_with = _parse_mapping(name, "not_judged_with", entry.get("not_judged_with"), MARKS)
-    advice = entry.get("advice") or []
-    if not isinstance(advice, (str, list)):
-        raise ObjectiveError(f"{name}: 'advice' must be a string or a list of strings, not {advice!r}.")
+    advice = _parse_advice(name, entry.get("advice"))
     marks = _parse_choices(name, "marks", entry.get("marks"), MARKS)
-    timers = _to_float(entry.get("timers", 0))
-    if not 0 <= timers < math.inf:
-        raise ObjectiveError(f"{name}: 'timers' must be a number of 0 or more, not {reprlib.repr(entry['timers'])}.")
+    timers = _parse_timers(name, entry.get("timers", 0))
     return Row(
         **{key: str(entry[key]) for key in REQUIRED if key != "limits"},
         label=label,
@@ -301,7 +279,7 @@ def _parse_row(entry: object, position: int, shape: Fields | None) -> Row:
         inclusive=entry.get("inclusive", False),
         limits=limits,
         scales=scales,
-        advice=tuple(str(line) for line in ([advice] if isinstance(advice, str) else advice)),
+        advice=tuple(str(line) for line in advice),
         timed=entry.get("timed", True),
         timers=timers,
         exact=entry.get("exact", False),
@@ -319,6 +297,60 @@ def _parse_row(entry: object, position: int, shape: Fields | None) -> Row:
         not_judged_with={mark: str(reason) for mark, reason in not_judged_with.items()},
         if_missing=entry.get("if_missing", ""),
     )
+
+
+def _name_in_errors(entry: dict[str, object], position: int) -> str:
+    """Return how error messages refer to an objective: by its id or else its position, after its origin."""
+    name = f"Objective '{entry['id']}'" if isinstance(entry.get("id"), str) else f"Objective number {position}"
+    return f"{entry['origin']}: {name}" if "origin" in entry else name
+
+
+def _check_keys(name: str, entry: dict[str, object]) -> None:
+    for key in entry:
+        if key not in _KEYS:
+            raise ObjectiveError(f"{name} has the unknown key '{key}': the valid keys are {', '.join(_KEYS)}.")
+    for key in REQUIRED:
+        if key not in entry:
+            raise ObjectiveError(f"{name} has no '{key}': add it.")
+
+
+def _check_types(name: str, entry: dict[str, object]) -> None:
+    for key in _STRING_KEYS:
+        value = entry.get(key)
+        if key in entry and not (isinstance(value, str) and value.strip()):
+            raise ObjectiveError(f"{name}: '{key}' must be a string, not {value!r}.")
+    for key in _BOOLEAN_KEYS:
+        if key in entry and not isinstance(entry[key], bool):
+            raise ObjectiveError(f"{name}: '{key}' must be true or false, not {entry[key]!r}.")
+
+
+def _check_choices(name: str, entry: dict[str, object]) -> None:
+    """Check the keys whose value is one word of a fixed set."""
+    for key, choices in (("direction", DIRECTIONS), ("family", causes.FAMILIES)):
+        if key in entry and entry[key] not in choices:
+            raise ObjectiveError(f"{name}: {key} '{entry[key]}' is unknown: use {', '.join(choices)}.")
+    for unit in (entry["unit"], entry.get("measured_in")):
+        if unit and unit not in UNITS:
+            raise ObjectiveError(f"{name}: unit '{unit}' is unknown: use one of {', '.join(UNITS)}.")
+    if entry.get("each", KINDS[0]) not in KINDS:
+        raise ObjectiveError(f"{name}: each '{entry['each']}' is unknown: use {' or '.join(KINDS)}.")
+
+
+def _parse_advice(name: str, value: object) -> list[object]:
+    if not value:
+        return []
+    if isinstance(value, str):
+        return [value]
+    if not isinstance(value, list):
+        raise ObjectiveError(f"{name}: 'advice' must be a string or a list of strings, not {value!r}.")
+    return value
+
+
+def _parse_timers(name: str, value: object) -> float:
+    timers = _to_float(value)
+    if not 0 <= timers < math.inf:
+        raise ObjectiveError(f"{name}: 'timers' must be a number of 0 or more, not {reprlib.repr(value)}.")
+    return timers
 
 
 def _path_shape(name: str, key: str, path: str, schema: Fields | None) -> object:

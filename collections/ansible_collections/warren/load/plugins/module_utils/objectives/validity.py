@@ -57,26 +57,56 @@ def why_invalid(
         return failure
     if check.fails(measured.value) and (excuse := _busy_host_reason(row, measurements, audit, check, measured)):
         return excuse
+    return _generator_reason(row, measurements, audit, check, measured, verdict) or ""
+
+
+def _generator_reason(
+    row: Row, measurements: Tree, audit: object, check: LimitCheck, measured: Measured, verdict: Verdict
+) -> str | None:
+    """Return a message if the load generator may have caused ``verdict``, by its delay or by sending too little."""
     if not (row.timed or row.best):
-        return ""
-    best = parse_measurement(search(row.best, measurements), row) if row.best else ""
-    if isinstance(best, Measured) and row.statistic == "max":
-        best = percentile_to_maximum(row, best)[1]
+        return None
+    best = _without_generator_delay(row, measurements)
     if row.best.startswith("create.") or ".reads." in row.best:
         audit = {}  # the generator's self-check covers only the latency phase, not creates or concurrent reads
     if verdict == "pass":
-        missing_load = shortfalls(audit) if row.best else []
-        return f"less load was sent than planned: {'; '.join(missing_load)}" if missing_load else ""
-    if isinstance(best, str):  # the value could not be corrected for the generator's own delay
-        reasons = audit_reasons(audit) if check.fails(measured.value) else []
-        return "the generator was not fit to measure: " + "; ".join(reasons) if reasons else ""
-    best_verdict = check.verdict(best)[0]
-    if verdict == "fail" and best_verdict == "fail":
-        return ""
-    if verdict == "inconclusive" and (best_verdict != "pass" or not check.fails(measured.value)):
-        return ""
+        return _missing_load_reason(audit) if row.best else None
+    if best is None:  # the value could not be corrected for the generator's own delay
+        return _unfit_generator_reason(audit) if check.fails(measured.value) else None
+    if not _delay_could_explain(verdict, check, measured, best):
+        return None
     reason = f"without the generator's possible delay, the value is {format_value(row, best)}"
     return "; ".join([reason, *audit_reasons(audit), *shortfalls(audit)])
+
+
+def _without_generator_delay(row: Row, measurements: Tree) -> Measured | None:
+    """Return the measurement that the objective's ``best`` key selects, or None if there is no usable one."""
+    if not row.best:
+        return None
+    best = parse_measurement(search(row.best, measurements), row)
+    if isinstance(best, str):
+        return None
+    return percentile_to_maximum(row, best)[1] if row.statistic == "max" else best
+
+
+def _missing_load_reason(audit: object) -> str | None:
+    missing_load = shortfalls(audit)
+    return f"less load was sent than planned: {'; '.join(missing_load)}" if missing_load else None
+
+
+def _unfit_generator_reason(audit: object) -> str | None:
+    reasons = audit_reasons(audit)
+    return f"the generator was not fit to measure: {'; '.join(reasons)}" if reasons else None
+
+
+def _delay_could_explain(verdict: Verdict, check: LimitCheck, measured: Measured, best: Measured) -> bool:
+    """Return whether the generator's delay could be why the objective did not pass. ``best`` excludes that delay."""
+    best_verdict = check.verdict(best)[0]
+    if verdict == "fail":
+        return best_verdict != "fail"
+    if verdict == "inconclusive":
+        return best_verdict == "pass" and check.fails(measured.value)
+    return True
 
 
 def _bed_failure(row: Row, measurements: Tree, audit: object) -> str:
