@@ -219,41 +219,85 @@ class _Group(t.NamedTuple):
 
 
 def _parse(text: str) -> Part:
-    groups = [_Group([[]], frozenset())]
-    flags: frozenset[str] = frozenset()
-    names: set[str] = set()
-    after_repeat = False  # whether the previous token was a repetition operator
+    parser = _Parser(text)
     for token in _TOKEN.finditer(text):
-        lexeme, parts = token.group(), groups[-1].alternatives[-1]
-        if token["wrong"] or (token["times"] and (after_repeat or not parts)) or token["group"] in names:
-            raise re.error(f"{lexeme} is not valid in Go", text, token.start())
-        after_repeat = bool(token["times"])
-        if after_repeat:
-            parts.append(_repeated(parts.pop(), *_repeat_bounds(token)))
+        parser.feed(token)
+    return parser.finish()
+
+
+class _Parser:
+    """Builds an expression from its tokens."""
+
+    def __init__(self, text: str) -> None:
+        self._text = text
+        self._groups = [_Group([[]], frozenset())]  # the whole expression, and then the open groups
+        self._flags: frozenset[str] = frozenset()
+        self._group_names: set[str] = set()
+        self._after_repeat = False  # whether the previous token was a repetition operator
+
+    def feed(self, token: re.Match[str]) -> None:
+        """Add the next token. Raises re.error if it is not valid here."""
+        lexeme = token.group()
+        if self._is_invalid(token):
+            raise re.error(f"{lexeme} is not valid in Go", self._text, token.start())
+        self._after_repeat = bool(token["times"])
+        if token["times"]:
+            self._parts.append(_repeated(self._parts.pop(), *_repeat_bounds(token)))
         elif token["quoted"] is not None:
-            parts += [_single_character(re.escape(character), "i" in flags) for character in token["quoted"]]
+            self._add_literal(token["quoted"])
         elif token["place"]:
-            multiline = "m" in flags and lexeme in "^$"
-            parts.append(functools.partial(_assertion, _ASSERTIONS[f"m{lexeme}" if multiline else lexeme]))
+            self._add_assertion(lexeme)
         elif token["scope"] == ")":
-            flags = _apply_flags(flags, token["flags"])
+            self._flags = _apply_flags(self._flags, token["flags"])
         elif lexeme[0] == "(":
-            groups.append(_Group([[]], flags))
-            flags = _apply_flags(flags, token["flags"] or "")
-            names.update([token["group"]] if token["group"] else [])
+            self._open_group(token)
         elif lexeme == "|":
-            groups[-1].alternatives.append([])
+            self._groups[-1].alternatives.append([])
         elif lexeme == ")":
-            if len(groups) == 1:
-                raise re.error("unmatched closing parenthesis", text, token.start())
-            closed_group = groups.pop()
-            flags = closed_group.flags
-            groups[-1].alternatives[-1].append(_alternation(closed_group.alternatives))
+            self._close_group(token)
         else:
-            parts.append(_single_character(_python_syntax(token, "s" in flags), "i" in flags))
-    if len(groups) > 1:
-        raise re.error("missing closing parenthesis", text, len(text))
-    return _alternation(groups[0].alternatives)
+            self._add_character(_python_syntax(token, "s" in self._flags))
+
+    def finish(self) -> Part:
+        """Return the whole expression. Raises re.error if a group is still open."""
+        if len(self._groups) > 1:
+            raise re.error("missing closing parenthesis", self._text, len(self._text))
+        return _alternation(self._groups[0].alternatives)
+
+    @property
+    def _parts(self) -> list[Part]:
+        """The parts of the alternative that is being read."""
+        return self._groups[-1].alternatives[-1]
+
+    def _is_invalid(self, token: re.Match[str]) -> bool:
+        if token["times"]:
+            return self._after_repeat or not self._parts
+        return bool(token["wrong"]) or token["group"] in self._group_names
+
+    def _add_character(self, pattern: str) -> None:
+        self._parts.append(_single_character(pattern, "i" in self._flags))
+
+    def _add_literal(self, text: str) -> None:
+        for character in text:
+            self._add_character(re.escape(character))
+
+    def _add_assertion(self, lexeme: str) -> None:
+        multiline = "m" in self._flags and lexeme in "^$"
+        test = _ASSERTIONS[f"m{lexeme}" if multiline else lexeme]
+        self._parts.append(functools.partial(_assertion, test))
+
+    def _open_group(self, token: re.Match[str]) -> None:
+        self._groups.append(_Group([[]], self._flags))
+        self._flags = _apply_flags(self._flags, token["flags"] or "")
+        if token["group"]:
+            self._group_names.add(token["group"])
+
+    def _close_group(self, token: re.Match[str]) -> None:
+        if len(self._groups) == 1:
+            raise re.error("unmatched closing parenthesis", self._text, token.start())
+        group = self._groups.pop()
+        self._flags = group.flags
+        self._parts.append(_alternation(group.alternatives))
 
 
 def _assertion(test: Test, search: _Search, next_step: int) -> int:

@@ -147,39 +147,55 @@ def prune_frames(profile: Profile) -> Profile:
     """
     if not profile.drop:
         return profile
-    functions = {frame.function for location in _locations(profile) for frame in location.frames}
-    names = {name: _without_arguments(name) for name in functions}
     try:
-        unwanted = matching(f"^({profile.drop})$", names.values())
-        unwanted -= matching(f"^({profile.keep})$", unwanted) if profile.keep else set()
+        pruner = _Pruner(_functions_to_drop(profile))
     except ProfileError:
         return profile
-    pruned_locations: dict[Location, tuple[Location | None, bool]] = {}
+    samples = tuple(sample._replace(stack=pruner.prune_stack(sample.stack)) for sample in profile.samples)
+    return profile._replace(samples=samples)
 
-    def prune_location(location: Location) -> tuple[Location | None, bool]:
-        """Prune one location's frames. Return (remaining location or None, whether any frame was dropped)."""
-        for index in range(len(location.frames) - 1, -1, -1):
-            function = location.frames[index].function
-            if function != placeholder_name(location.file) and names[function] in unwanted:
-                outer_frames = location.frames[index + 1 :]
-                return (location._replace(frames=outer_frames) if outer_frames else None), True
-        return location, False
 
-    def shortened(stack: tuple[Location, ...]) -> tuple[Location, ...]:
+def _functions_to_drop(profile: Profile) -> set[str]:
+    """Return the functions that match ``drop`` but not ``keep``. Raises ProfileError for an invalid expression."""
+    functions = {frame.function for location in _locations(profile) for frame in location.frames}
+    names = {function: _without_arguments(function) for function in functions}
+    unwanted = matching(f"^({profile.drop})$", names.values())
+    if profile.keep:
+        unwanted -= matching(f"^({profile.keep})$", unwanted)
+    return {function for function, name in names.items() if name in unwanted}
+
+
+class _Pruner:
+    """Removes the frames of the ``unwanted`` functions from stacks, together with their callees."""
+
+    def __init__(self, unwanted: set[str]) -> None:
+        self._unwanted = unwanted
+        self._pruned_locations: dict[Location, tuple[Location | None, bool]] = {}
+
+    def prune_stack(self, stack: tuple[Location, ...]) -> tuple[Location, ...]:
+        """Cut a stack at the outermost unwanted frame that has a wanted caller."""
         kept_locations: list[Location] = []
         has_kept_caller = False
         for location in reversed(stack):
-            if location not in pruned_locations:
-                pruned_locations[location] = prune_location(location)
-            pruned_location, was_pruned = pruned_locations[location]
+            if location not in self._pruned_locations:
+                self._pruned_locations[location] = self._prune_location(location)
+            pruned_location, was_pruned = self._pruned_locations[location]
             if was_pruned and has_kept_caller:
-                kept_locations += [pruned_location] if pruned_location else []
+                if pruned_location:
+                    kept_locations.append(pruned_location)
                 break
             kept_locations.append(pruned_location or location)
             has_kept_caller = has_kept_caller or not was_pruned
         return tuple(reversed(kept_locations))
 
-    return profile._replace(samples=tuple(s._replace(stack=shortened(s.stack)) for s in profile.samples))
+    def _prune_location(self, location: Location) -> tuple[Location | None, bool]:
+        """Prune one location's frames. Return (remaining location or None, whether any frame was dropped)."""
+        for index in range(len(location.frames) - 1, -1, -1):
+            function = location.frames[index].function
+            if function in self._unwanted and function != placeholder_name(location.file):
+                outer_frames = location.frames[index + 1 :]
+                return (location._replace(frames=outer_frames) if outer_frames else None), True
+        return location, False
 
 
 def drop_matching_samples(profile: Profile, ignore: str) -> Profile:

@@ -97,34 +97,43 @@ class _Graph(t.Generic[Key]):
         self.cum: dict[Key, int] = {}
         self.calls: dict[tuple[Key, Key], int] = {}
         self.always_inlined: dict[tuple[Key, Key], bool] = {}  # whether each (caller, callee) call was always inlined
+        self._keys = keys
         # Cache of each location's (key, inlined) pairs, outermost first.
-        steps_by_location: dict[int, list[tuple[Key, bool]]] = {}
+        self._steps_by_location: dict[int, list[tuple[Key, bool]]] = {}
         for sample in profile.samples:
             value = sample.values[index]
-            if not value:
-                continue
-            counted_keys: set[Key] = set()
-            calls: set[tuple[Key, Key]] = set()
-            parent: Key | None = None
-            for location in reversed(sample.stack):
-                steps = steps_by_location.get(id(location))
-                if steps is None:
-                    frame_keys = keys(location)
-                    steps = [(key, number > 0) for number, key in enumerate(reversed(frame_keys))]
-                    steps_by_location[id(location)] = steps
-                for key, inlined in steps:
-                    if key not in counted_keys:
-                        counted_keys.add(key)
-                        self.cum[key] = self.cum.get(key, 0) + value
-                    if parent is not None and parent != key:
-                        call = (parent, key)
-                        if call not in calls:
-                            calls.add(call)
-                            self.calls[call] = self.calls.get(call, 0) + value
-                            self.always_inlined[call] = self.always_inlined.get(call, True) and inlined
-                    parent = key
-            if parent is not None:
-                self.flat[parent] = self.flat.get(parent, 0) + value
+            if value:
+                self._add_path(self._path(sample), value)
+
+    def _path(self, sample: Sample) -> list[tuple[Key, bool]]:
+        """Return ``(key, inlined)`` for each frame on a sample's stack, outermost first."""
+        path: list[tuple[Key, bool]] = []
+        for location in reversed(sample.stack):
+            steps = self._steps_by_location.get(id(location))
+            if steps is None:
+                steps = [(key, number > 0) for number, key in enumerate(reversed(self._keys(location)))]
+                self._steps_by_location[id(location)] = steps
+            path += steps
+        return path
+
+    def _add_path(self, path: list[tuple[Key, bool]], value: int) -> None:
+        """Add a sample's value once to each node and each call on its path, and to the flat cost of the last node."""
+        counted_keys: set[Key] = set()
+        counted_calls: set[tuple[Key, Key]] = set()
+        parent: Key | None = None
+        for key, inlined in path:
+            if key not in counted_keys:
+                counted_keys.add(key)
+                self.cum[key] = self.cum.get(key, 0) + value
+            if parent is not None and parent != key:
+                call = (parent, key)
+                if call not in counted_calls:
+                    counted_calls.add(call)
+                    self.calls[call] = self.calls.get(call, 0) + value
+                    self.always_inlined[call] = self.always_inlined.get(call, True) and inlined
+            parent = key
+        if parent is not None:
+            self.flat[parent] = self.flat.get(parent, 0) + value
 
     def nonzero_nodes(self) -> list[Key]:
         """Return the graph's nodes that have a non-zero flat or cumulative cost."""
