@@ -54,7 +54,11 @@ if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator, Iterable
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
-    from ansible_collections.warren.load.plugins.module_utils.common.messages import ContainerRecord, ServiceRecord
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import (
+        ContainerRecord,
+        HasId,
+        ServiceRecord,
+    )
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
 WRITE_DEADLINE = 10.0  # seconds per write, including retries after a leader change
@@ -84,6 +88,13 @@ class ContainerRef(t.NamedTuple):
     id: str
     service_id: str
     service_name: str
+
+
+class _StatusReport(t.Protocol):
+    """An UpdateContainerStatus request."""
+
+    container_id: str
+    actual_state: str
 
 
 class CleanupOptions(t.Protocol):
@@ -358,7 +369,9 @@ class Cleanup:
 
         The next poll shows what to resend.
         """
-        unsent, end = iter(list(requests)), min(self.until, time.monotonic() + seconds)
+        unsent = iter(list(requests))
+        end = min(self.until, time.monotonic() + seconds)
+        send = self._send_delete if method == "DeleteService" else self._send_report
         write_failed = False
 
         async def sender() -> None:
@@ -367,33 +380,49 @@ class Cleanup:
                 if write_failed or self._reporter.stopped() or time.monotonic() >= end:
                     return
                 self.writes += 1
-                if method != "DeleteService" and request.actual_state == "failed":
-                    reported = self.forced if request.container_id in self.failed_once else self.failed_once
-                    reported.add(request.container_id)
-                sent_at = time.monotonic()
-                deadline = max(0.1, min(WRITE_DEADLINE, self._reporter.time_left()))
-                timer = self.deletes.time_delete(request.id) if method == "DeleteService" else contextlib.nullcontext()
-                try:
-                    with contextlib.suppress(NotFound), timer:
-                        await self._cluster.write(method, request, deadline)
-                except WarrenError as error:
-                    self.failed(error)
-                    if method == "DeleteService":
-                        self._delete_failed(request.id, error, sent_at)
+                if not await send(method, request):
                     write_failed = True  # probably no leader: poll again rather than let the other writes time out
-                else:
-                    self.retries.answered()
-                    if method == "DeleteService":
-                        self._attempts[request.id] += 1
-                        self._acknowledged.add(request.id)
-                        self._unanswered.clear()
-                        self._reporter.event("deleted", ids=[request.id])
-                        self._record_step(request.id, GONE)
-                    else:
-                        self._record_step(request.container_id, REPORTED[request.actual_state])
 
         self.first_delete = self.first_delete or time.time()
         await asyncio.gather(*(sender() for _sender in range(self._options.outstanding)))
+
+    async def _send_delete(self, method: str, request: HasId) -> bool:
+        """Delete a service and record the outcome. Return whether the call succeeded."""
+        sent_at = time.monotonic()
+        deadline = self._write_deadline()
+        try:
+            with contextlib.suppress(NotFound), self.deletes.time_delete(request.id):
+                await self._cluster.write(method, request, deadline)
+        except WarrenError as error:
+            self.failed(error)
+            self._delete_failed(request.id, error, sent_at)
+            return False
+        self.retries.answered()
+        self._attempts[request.id] += 1
+        self._acknowledged.add(request.id)
+        self._unanswered.clear()
+        self._reporter.event("deleted", ids=[request.id])
+        self._record_step(request.id, GONE)
+        return True
+
+    async def _send_report(self, method: str, request: _StatusReport) -> bool:
+        """Report a container's state and record the outcome. Return whether the call succeeded."""
+        if request.actual_state == "failed":
+            reported = self.forced if request.container_id in self.failed_once else self.failed_once
+            reported.add(request.container_id)
+        deadline = self._write_deadline()
+        try:
+            with contextlib.suppress(NotFound):
+                await self._cluster.write(method, request, deadline)
+        except WarrenError as error:
+            self.failed(error)
+            return False
+        self.retries.answered()
+        self._record_step(request.container_id, REPORTED[request.actual_state])
+        return True
+
+    def _write_deadline(self) -> float:
+        return max(0.1, min(WRITE_DEADLINE, self._reporter.time_left()))
 
     def _delete_failed(self, service_id: str, error: WarrenError, sent_at: float) -> None:
         self._attempts[service_id] += not is_transient(error)
