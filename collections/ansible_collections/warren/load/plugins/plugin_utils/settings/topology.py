@@ -46,25 +46,25 @@ class Cluster:
     """
 
     def __init__(self, public: Public, surroundings: Surroundings) -> None:
-        self.public, self.around = public, surroundings
+        # The order matters: each step uses earlier attributes, and errors are listed in the order of their discovery.
+        self.public = public
+        self.around = surroundings
         self.endpoint = addresses.read_endpoint(public)
         self.generator = (surroundings.groups.get("generators") or ["localhost"])[0]
-        self.inventory = [] if self.endpoint else list(surroundings.groups.get("managers", []))
+        self.inventory = [] if self.endpoint else self._group("managers")
         # The embedded sandbox runs on loopback, or with real workers on namespace hosts, which count as other hosts.
         self.embedded: bool = public.get("sandbox") and not self.endpoint
-        first_manager_vars = surroundings.variables_of(self.inventory[0]) if self.embedded and self.inventory else {}
-        self.sandbox_range = str(first_manager_vars.get(SANDBOX_RANGE, ""))
+        self.sandbox_range = self._sandbox_range()
         self.sandbox = self.embedded and not self.sandbox_range
-        # Whether these playbooks start and stop the cluster.
-        self.ours = self.embedded or bool(public.get("binary") and not self.endpoint)
-        self.workers = [] if self.endpoint or self.sandbox else list(surroundings.groups.get("workers", []))
-        # With an endpoint, the listed hosts are only read. They are in no other list, so nothing acts on them.
-        read_only_groups = surroundings.groups if self.endpoint and not public.get("sandbox") else {}
+        self.ours = self._is_ours()
+        self.workers = self._worker_hosts()
+        read_only_groups = self._read_only_groups()
         self.read_managers = [
             addresses.manager_addresses(public, surroundings, host, None, True)
             for host in read_only_groups.get("managers", [])
         ]
         self.read_workers = list(read_only_groups.get("workers", []))
+
         self.name = self._name()
         self.dir = folders.cluster_dir(public, surroundings, self.name)
         self.running = self._running_nodes()
@@ -79,53 +79,30 @@ class Cluster:
             public, sandbox=self.embedded and not self.wants_real, simulated=self.simulated
         )
         self.other_shape = list(self._other_shape())
-        if public.get("wipe") and (
-            self.other_shape or any(start_settings.differences(self.at_start, self.running_labels))
-        ):
-            # This sandbox is about to be replaced, so it gives no defaults. Stopping its workers still needs these.
-            self.running_labels = {
-                name: self.running_labels[name] for name in ("workers", "workers_apart") if name in self.running_labels
-            }
-        self.scale = SCALES[public.get("scale")]
-        if surroundings.cuts_power:
-            self.scale = {**self.scale, "managers": 1}
-        elif public.get("fault_target") and self.embedded:  # electing a new leader after a fault takes three managers
-            self.scale = {**self.scale, "managers": max(3, self.scale["managers"]), "dialect": "tasks"}
+        self._forget_replaced_sandbox()
+
+        self.scale = self._scale()
         self.fixed = fixed_defects(public)
-        # A sandbox in which several managers run has shown that they can join.
-        self._can_join = (MANAGER_JOIN.id in self.fixed and not self.simulated) or (
-            not public.get("wipe") and sum(node["labels"].get("role") == "manager" for node in self.running) > 1
-        )
+        self._can_join = self._managers_can_join()
         self.single_manager = not self._can_join and self._starts_with_tls()
         self.default_managers: int = self.scale["managers"] if self.embedded else len(self.inventory)
         self.too_few_cpus = self._has_too_few_cpus()
         self.hosts = self.inventory[: self._manager_count()]
         self.dialect = self._dialect()
-        self.tls: str = public.get("tls")
-        if self.tls == "auto" and self.ours:
-            self.tls = {"containers": "tls", "tasks": "plaintext"}.get(self.dialect, "auto")
-        max_port_base = 65536 - addresses.PORTS_PER_NODE * max(5, len(self.hosts))
-        free_port_base = (
-            surroundings.variables_of(self.generator).get("bring_up_port_base")
-            if self.sandbox and not self.running_labels
-            else None
-        )
-        default_port_base = None if free_port_base is None else str(free_port_base)
-        self.port_base = int(
-            public.get("port_base", self.running_labels.get("port_base", default_port_base), maximum=max_port_base)
-        )
+        self.tls = self._tls()
+        self.port_base = self._port_base()
         self.managers = self._managers()
         self.generators = self._generators()
-        worker_count = int(
-            public.get("workers", self.running_labels.get("workers", self.scale["workers"]) if self.embedded else 0)
-        )
-        self.real_workers = [f"worker-{number + 1}" for number in range(worker_count)] if self.wants_real else []
+
+        worker_count = self._worker_count()
+        self.real_workers = _worker_names(worker_count) if self.wants_real else []
         self.hollow = 0 if self.sandbox_range else worker_count
         self.apart = self._standalone_workers()
-        self.fleet_hosts = [] if self.embedded else list(surroundings.groups.get(HOLLOW_GROUP, []))
+        self.fleet_hosts = [] if self.embedded else self._group(HOLLOW_GROUP)
         self.fleets = self._fleets()
-        self.kinds = {host: self._worker_kind(host) for host in self.workers if self.ours}
+        self.kinds = self._worker_kinds()
         self.hollow_hosts = [host for host, kind in self.kinds.items() if kind == "hollow"]
+
         self.start_errors = list(self._join_errors())  # these must not keep a cluster from being inspected or stopped
         public.errors += [*self._errors(), *self.start_errors]
 
@@ -167,6 +144,26 @@ class Cluster:
                 f"set warren_load_managers={self.default_managers}."
             ]
         return []
+
+    def _group(self, name: str) -> list[str]:
+        return list(self.around.groups.get(name, []))
+
+    def _sandbox_range(self) -> str:
+        """Return the address range of the sandbox's namespace hosts, or "" if there are none."""
+        if not (self.embedded and self.inventory):
+            return ""
+        return str(self.around.variables_of(self.inventory[0]).get(SANDBOX_RANGE, ""))
+
+    def _is_ours(self) -> bool:
+        """Return whether these playbooks start and stop the cluster."""
+        return self.embedded or bool(self.public.get("binary") and not self.endpoint)
+
+    def _worker_hosts(self) -> list[str]:
+        return [] if self.endpoint or self.sandbox else self._group("workers")
+
+    def _read_only_groups(self) -> t.Mapping[str, list[str]]:
+        # With an endpoint, the listed hosts are only read. They are in no other list, so nothing acts on them.
+        return self.around.groups if self.endpoint and not self.public.get("sandbox") else {}
 
     def _name(self) -> str:
         network = self.public.get("netns_name", "") if self.public.get("provider") == "netns" else ""
@@ -226,6 +223,33 @@ class Cluster:
         elif self.public.is_from_user("workers"):
             yield from start_settings.differences({"workers": str(self.public.get("workers"))}, self.running_labels)
 
+    def _forget_replaced_sandbox(self) -> None:
+        """Drop the running sandbox's labels if it is about to be replaced, so that it gives no defaults."""
+        if not self.public.get("wipe"):
+            return
+        labels = self.running_labels
+        if self.other_shape or any(start_settings.differences(self.at_start, labels)):
+            # Stopping its workers still needs these.
+            self.running_labels = {name: labels[name] for name in ("workers", "workers_apart") if name in labels}
+
+    def _scale(self) -> Scale:
+        """Return the scale preset, adjusted to the planned fault."""
+        scale = SCALES[self.public.get("scale")]
+        if self.around.cuts_power:
+            return {**scale, "managers": 1}
+        if self.public.get("fault_target") and self.embedded:
+            # Electing a new leader after a fault takes three managers.
+            return {**scale, "managers": max(3, scale["managers"]), "dialect": "tasks"}
+        return scale
+
+    def _managers_can_join(self) -> bool:
+        if MANAGER_JOIN.id in self.fixed and not self.simulated:
+            return True
+        if self.public.get("wipe"):
+            return False
+        # A sandbox in which several managers run has shown that they can join.
+        return sum(node["labels"].get("role") == "manager" for node in self.running) > 1
+
     def _starts_with_tls(self) -> bool:
         """Return whether we start this cluster, and in the dialect `containers`."""
         if not self.ours:
@@ -278,6 +302,24 @@ class Cluster:
             return self.running_labels.get("dialect", self._detected_dialect() or "auto")
         return self.running_labels.get("dialect", "tasks" if len(self.hosts) > 1 else self.scale["dialect"])
 
+    def _tls(self) -> str:
+        tls = self.public.get("tls")
+        if tls != "auto" or not self.ours:
+            return tls
+        return {"containers": "tls", "tasks": "plaintext"}.get(self.dialect, "auto")
+
+    def _port_base(self) -> int:
+        maximum = 65536 - addresses.PORTS_PER_NODE * max(5, len(self.hosts))
+        default = self.running_labels.get("port_base", self._free_port_base())
+        return int(self.public.get("port_base", default, maximum=maximum))
+
+    def _free_port_base(self) -> str | None:
+        """Return the first of the free ports that were found for a new sandbox, if any."""
+        if not self.sandbox or self.running_labels:
+            return None
+        port_base = self.around.variables_of(self.generator).get("bring_up_port_base")
+        return None if port_base is None else str(port_base)
+
     def _managers(self) -> list[Manager]:
         if self.endpoint:
             return [{"name": self.endpoint, "api_address": self.endpoint, "raft_address": None, "http_address": None}]
@@ -309,6 +351,10 @@ class Cluster:
             ]
         return [self.generator, *extra_generators]
 
+    def _worker_count(self) -> int:
+        default = self.running_labels.get("workers", self.scale["workers"]) if self.embedded else 0
+        return int(self.public.get("workers", default))
+
     def _standalone_workers(self) -> list[str]:
         """Return the names of the sandbox's hollow workers if each has its own process, or else an empty list.
 
@@ -318,7 +364,7 @@ class Cluster:
             return []
         running_apart = self._found_workers_apart()
         apart = self._wants_workers_apart() if running_apart is None else running_apart
-        return [f"worker-{number + 1}" for number in range(self.hollow)] if apart else []
+        return _worker_names(self.hollow) if apart else []
 
     def _wants_workers_apart(self) -> bool:
         return self.sandbox and self.public.get("fault_target") == "worker"
@@ -335,6 +381,12 @@ class Cluster:
         """Return each host's share of the hollow workers: their process name, first worker number and count."""
         hosts = [] if self.apart else self.fleet_hosts or [self.generator]
         return {host: fleet for host in hosts if (fleet := self.fleet(host))["count"]}
+
+    def _worker_kinds(self) -> dict[str, str]:
+        """Return the kind of worker that these playbooks start on each host."""
+        if not self.ours:
+            return {}
+        return {host: self._worker_kind(host) for host in self.workers}
 
     def _worker_kind(self, host: str) -> str:
         if self.simulated:
@@ -388,3 +440,7 @@ class Cluster:
                 f"A cluster of {len(self.hosts)} managers cannot be started, because a failed join can cost the first "
                 f"manager its quorum: set warren_load_managers=1. {self.why_one_manager}"
             )
+
+
+def _worker_names(count: int) -> list[str]:
+    return [f"worker-{number + 1}" for number in range(count)]
