@@ -101,17 +101,23 @@ def unused_by_playbook(playbook: str, provider: str) -> Reasons:
 
 def unused_by_cluster(cluster: Settings, playbook: str, holds_without_churn: bool) -> Reasons:
     """Yield the settings that have no effect on this kind of cluster or run, with the reason."""
-    has_hollow = cluster["hollow_workers"] or cluster["hollow_hosts"]
+    yield from _unused_start_settings(cluster)
+    yield from _unused_simulation_settings(cluster, playbook)
+    yield from _unused_worker_settings(cluster)
+    if cluster["tls"] == "plaintext":
+        yield ("ca_file", "tls_name", "client_cert_file", "client_key_file"), "the API does not use TLS."
+    if playbook == "run" and not cluster["profile"]:
+        yield ("profile_seconds", "profile_interval"), "profiles are off. Add -e profile=true."
+    if holds_without_churn:
+        yield ("churn_interval", "churn_purge"), f"{PREFIX}churn is 0."
+    yield from _unused_fault_settings(cluster)
+
+
+def _unused_start_settings(cluster: Settings) -> Reasons:
+    """Yield the unused settings among those that say how to start the cluster."""
     if cluster["endpoint"]:
-        yield (
-            (
-                "binary",
-                "binary_sha256",
-                "sandbox",
-                *(["raft_address"] if cluster["_read_only"] else MANAGER_ADDRESS_SETTINGS),
-            ),
-            f"{PREFIX}endpoint names a running cluster.",
-        )
+        address_settings = ["raft_address"] if cluster["_read_only"] else MANAGER_ADDRESS_SETTINGS
+        yield ("binary", "binary_sha256", "sandbox", *address_settings), f"{PREFIX}endpoint names a running cluster."
     if not cluster["ours"]:
         start_settings = ("managers", "wipe", "worker_kind", "install_runtime", "memory_profile_rate", "image_archive")
         yield start_settings, "these playbooks do not start this cluster."
@@ -121,6 +127,11 @@ def unused_by_cluster(cluster: Settings, playbook: str, holds_without_churn: boo
         yield ["port_base"], "it is only for the sandbox" + (" with hollow workers." if cluster["_embedded"] else ".")
     if not cluster["binary"]:
         yield ("binary_sha256", "memory_profile_rate"), f"{PREFIX}binary names no Warren program."
+
+
+def _unused_simulation_settings(cluster: Settings, playbook: str) -> Reasons:
+    """Yield the unused settings among those for the simulator and for hollow workers."""
+    has_hollow = cluster["hollow_workers"] or cluster["hollow_hosts"]
     if not cluster["simulated"]:
         yield ("costs", "defects"), "the managers are not simulated."
         if not set(cluster["repairs"]) & set(OF_HOLLOW_WORKERS):
@@ -131,6 +142,10 @@ def unused_by_cluster(cluster: Settings, playbook: str, holds_without_churn: boo
         yield ["clock_factor"], "it is for the simulator and for hollow workers."
     if not has_hollow:
         yield ["heartbeats"], "there are no hollow workers."
+
+
+def _unused_worker_settings(cluster: Settings) -> Reasons:
+    """Yield the unused settings among those for worker hosts and their containers."""
     if cluster["simulated"] and cluster["sandbox"]:
         yield ["worker_kind"], f"the simulator has only hollow workers. Give a Warren program in {PREFIX}binary."
     if not cluster["worker_hosts"]:
@@ -144,12 +159,9 @@ def unused_by_cluster(cluster: Settings, playbook: str, holds_without_churn: boo
         yield real_worker_settings, "no host of the inventory runs a real worker."
     if cluster["endpoint"]:
         yield ("image_pull", "left_containers"), f"with {PREFIX}endpoint, hosts are only read."
-    if cluster["tls"] == "plaintext":
-        yield ("ca_file", "tls_name", "client_cert_file", "client_key_file"), "the API does not use TLS."
-    if playbook == "run" and not cluster["profile"]:
-        yield ("profile_seconds", "profile_interval"), "profiles are off. Add -e profile=true."
-    if holds_without_churn:
-        yield ("churn_interval", "churn_purge"), f"{PREFIX}churn is 0."
+
+
+def _unused_fault_settings(cluster: Settings) -> Reasons:
     if cluster["fault"].get("final"):
         yield ["fault_seconds"], "the manager stays down after the power loss."
     for kind, names in FAULT_KINDS.items():
