@@ -14,9 +14,8 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
 
 MAX_CHARS = 1000
-ID = re.compile(r"\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b")
 _VARYING = (
-    (ID, "<id>"),
+    (untrusted.UUID, "<id>"),
     (re.compile(r"(?<!sha256:)\b[0-9a-f]{12,}\b"), "<id>"),
     (re.compile(r"\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[-+]\d\d:\d\d)"), "<time>"),
     (re.compile(r"[\da-f.:\[\]]{1,47}:\d+(?=->)"), "<address>"),  # the local end of a connection

@@ -23,6 +23,7 @@ MAX_DOCUMENT_BYTES = 16 * MEGABYTE  # maximum size of a JSON, YAML or XML file; 
 MAX_PROFILE_BYTES = 64 * MEGABYTE  # maximum size of an uncompressed profile; a large program's profile is about 10 MB
 MAX_PROFILE_FIELDS = 500_000  # maximum number of samples, locations, functions and strings in a profile
 MAX_DEPTH = 60  # maximum nesting depth of a JSON document or a module result
+UUID = re.compile(r"\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b")  # as in Warren's ids
 
 # The patterns below match terminal escape sequences (colours, titles, cursor movement) and unsafe characters.
 # Unsafe characters are C0 and C1 controls, line separators, text direction marks, invisible tags and lone surrogates.

@@ -346,7 +346,7 @@ def facts_of(text: str) -> frozenset[str]:
 
 def without_ids(text: str) -> ErrorText:
     """Return the text with a placeholder for each id, so that the errors of different services count as one kind."""
-    return ErrorText(re.sub(r"\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b", "<id>", text), facts_of(text))
+    return ErrorText(untrusted.UUID.sub("<id>", text), facts_of(text))
 
 
 def having(fact: str, errors: Mapping[str, int]) -> dict[str, int]:

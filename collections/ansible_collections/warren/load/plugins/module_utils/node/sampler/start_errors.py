@@ -15,7 +15,7 @@ import json
 import re
 from typing import TYPE_CHECKING
 
-from ansible_collections.warren.load.plugins.module_utils import failure_reasons
+from ansible_collections.warren.load.plugins.module_utils import failure_reasons, untrusted
 
 if TYPE_CHECKING:
     from .row_types import StartError
@@ -53,7 +53,7 @@ class StartErrors:
         line = raw.decode("utf-8", "replace").strip()
         message, error, component = _parse(line)
         text = ": ".join(filter(None, (message, error)))
-        lowered, ids = text.lower(), failure_reasons.ID.findall(line)
+        lowered, ids = text.lower(), untrusted.UUID.findall(line)
         action, _colon, cause = lowered.removeprefix("warning: ").removeprefix("error: ").partition(": ")
         if not _CONTAINERD.search(lowered) and _OTHER_WORK.search(f"{component} {action}"):
             return
