@@ -80,7 +80,7 @@ MARKS = ("simulator", "hollow", "shared-host")
 DIRECTIONS = ("below", "above", "equal")
 KINDS = ("read", "write")
 
-_ID = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*$")
+_ID = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
 REQUIRED = ("id", "sentence", "source", "statistic", "path", "unit", "direction", "limits")
 _STRING_KEYS = (
     "id",
@@ -245,7 +245,7 @@ def _parse_row(entry: object, position: int, shape: Fields | None) -> Row:
     name = _name_in_errors(entry, position)
     _check_keys(name, entry)
     _check_types(name, entry)
-    if not _ID.match(entry["id"]):
+    if not _ID.fullmatch(entry["id"]):
         raise ObjectiveError(
             f"{name}: write the id in lower case letters, digits and single hyphens, such as manager-memory."
         )

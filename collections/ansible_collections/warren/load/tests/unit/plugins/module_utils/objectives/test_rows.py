@@ -85,6 +85,7 @@ def test_scales_replace_single_limits():
         ({"scales": {"tiny": {"target": 1}}}, "must be a mapping with keys of small"),
         ({"scales": {"large": {"target": 1024}}}, "scales.large must rise"),
         ({"id": "Manager Memory"}, "lower case"),
+        ({"id": "manager-memory\n"}, "lower case"),
         ({"label": "much too long for a table of results"}, "longer than 22"),
         ({"marks": ["real"]}, "must be a list of simulator"),
         ({"scenarios": ["leader-lost"]}, "must be a list of load, "),
