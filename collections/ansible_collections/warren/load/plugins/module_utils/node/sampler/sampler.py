@@ -50,7 +50,7 @@ from .process_rows import add_counters, add_heartbeat_errors, row_from_metrics, 
 from .series_files import Series, data_lines, read_metric, read_metrics, read_parse_failures, read_series
 
 if TYPE_CHECKING:
-    from .row_types import ProcessRow, SamplerResults
+    from .row_types import ProcessRow, SamplerResults, SamplerRow
 
 
 FILES = {"resources": "resources.csv", "metrics": "metrics.csv"}
@@ -199,122 +199,228 @@ def collect(
         )
     # A process may exit after the last sample, so this function also checks which processes are still running.
     was_running = bool(stop(folder))
-    # Record the time at which sampling ended, because any later resource use belongs to the next run.
-    now = time.time()
-    unreadable = read_parse_failures(os.path.join(folder, resource_sampling.UNREADABLE_FILE))
-    series = read_series(os.path.join(folder, FILES["resources"]), unreadable.callback_for(FILES["resources"]))
-    metrics = read_metrics(os.path.join(folder, FILES["metrics"]), unreadable.callback_for(FILES["metrics"]))
-    goroutines = read_metric(os.path.join(folder, FILES["metrics"]), resource_sampling.GOROUTINES)
-    own_series = series.pop(resource_sampling.OWN, Series())
+    data = _SamplerData(folder, settings, log_positions, was_running)
     result: SamplerResults = {"rows": [], "containerd": None, "unavailable": [], "sampler": None, "files": []}
-    names_by_note: dict[str, list[str]] = {}
     capturer = captures.Captures(folder, {})
-    for target in targets:
-        samples = series.get(target.name, Series())
-        if samples.times and not target.transient and not samples.absent:
-            samples.absent = not _is_running(samples.identities[-1])
-        target_metrics = metrics.get(target.name, {})
-        row = (
-            row_from_samples(target, samples, target_metrics, window, goroutines.get(target.name), min_trend_seconds)
-            if samples.times
-            else row_from_metrics(target, target_metrics)
-        )
-        absent = not samples.times and not target.transient
-        if absent and target.kind == "worker" and any(is_hybrid(other) for other in targets):
-            result["unavailable"].append(IN_MANAGER.format(target.name))
-            result.setdefault("_in_manager", []).append(target.name)
-            continue
-        why = why_not_found(target) if absent else ""
+    _ProcessSummary(data, targets, capturer, result).add_all(window, min_trend_seconds)
+    result["unavailable"] += _sampling_gaps(data)
+    result["sampler"] = _own_row(data, window)
+    result["files"] = [_compress(folder, name) for name in FILES.values()]
+    result["unreadable"] = data.unreadable.rows()
+    result["captures"] = capturer.pack()
+    result["capture_errors"] = capturer.errors()
+    _add_hollow_workers(result, data, targets, retired)
+    if settings["images"]:
+        result["containerd"] = _container_lifetimes(data)
+    return result
+
+
+class _SamplerData:
+    """The data of a sampler that has just been stopped. ``was_running`` is false if it had already ended."""
+
+    def __init__(
+        self,
+        folder: str,
+        settings: resource_sampling.Settings,
+        log_positions: dict[str, log_lines.LogPosition],
+        was_running: bool,
+    ) -> None:
+        self.folder = folder
+        self.settings = settings
+        self.log_positions = log_positions
+        self.was_running = was_running
+        # Record the time at which sampling ended, because any later resource use belongs to the next run.
+        self.stopped_at = time.time()
+        self.metrics_file = os.path.join(folder, FILES["metrics"])
+        resources_file = os.path.join(folder, FILES["resources"])
+        self.unreadable = read_parse_failures(os.path.join(folder, resource_sampling.UNREADABLE_FILE))
+        self.series = read_series(resources_file, self.unreadable.callback_for(FILES["resources"]))
+        self.metrics = read_metrics(self.metrics_file, self.unreadable.callback_for(FILES["metrics"]))
+        self.goroutines = read_metric(self.metrics_file, resource_sampling.GOROUTINES)
+        self.own_series = self.series.pop(resource_sampling.OWN, Series())
+
+    @property
+    def last_sample_age(self) -> float:
+        """The seconds from the last sample to the stop. There must be a sample."""
+        return self.stopped_at - self.own_series.times[-1]
+
+
+class _ProcessSummary:
+    """Adds a row for each sampled process to ``result``, and the reasons why any data is missing."""
+
+    def __init__(
+        self,
+        data: _SamplerData,
+        targets: Sequence[resource_sampling.Target],
+        capturer: captures.Captures,
+        result: SamplerResults,
+    ) -> None:
+        self._data = data
+        self._targets = targets
+        self._capturer = capturer
+        self._result = result
+        self._names_by_note: dict[str, list[str]] = {}
+
+    def add_all(self, window: tuple[float | None, float | None], min_trend_seconds: float) -> None:
+        """Add every target. The arguments are those of collect()."""
+        data = self._data
+        for target in self._targets:
+            samples = data.series.get(target.name, Series())
+            metrics = data.metrics.get(target.name, {})
+            if not samples.times:
+                self._add_unsampled(target, samples, row_from_metrics(target, metrics))
+                continue
+            if not target.transient and not samples.absent:
+                samples.absent = not _is_running(samples.identities[-1])
+            goroutines = data.goroutines.get(target.name)
+            row = row_from_samples(target, samples, metrics, window, goroutines, min_trend_seconds)
+            self._add_row(target, samples, row)
+        self._result["unavailable"] += [note.format(all_of(names)) for note, names in self._names_by_note.items()]
+        rows = self._result["rows"]
+        add_contention(rows, data.series, data.metrics_file, window)
+        add_counters(rows, data.series, data.metrics_file)
+        add_heartbeat_errors(rows, data.log_positions, data.metrics_file)
+
+    def _add_unsampled(self, target: resource_sampling.Target, samples: Series, row: ProcessRow | None) -> None:
+        """Say why a target has no samples, and add the ``row`` from its metrics page if there is one."""
+        if target.transient:
+            if row is not None:
+                self._add_row(target, samples, row)
+            return
+        if target.kind == "worker" and any(is_hybrid(other) for other in self._targets):
+            self._result["unavailable"].append(IN_MANAGER.format(target.name))
+            self._result.setdefault("_in_manager", []).append(target.name)
+            return
+        why = why_not_found(target)
         if why:
-            result.setdefault("not_found", []).append({"name": target.name, "kind": target.kind, "why": why})
-        if row is None:
-            result["unavailable"] += [no_data_message(target)] if absent and not why else []
-            continue
+            self._result.setdefault("not_found", []).append({"name": target.name, "kind": target.kind, "why": why})
+        if row is not None:
+            self._add_row(target, samples, row, explain_gaps=not why)
+        elif not why:
+            self._result["unavailable"].append(no_data_message(target))
+
+    def _add_row(
+        self, target: resource_sampling.Target, samples: Series, row: ProcessRow, *, explain_gaps: bool = True
+    ) -> None:
+        """Complete a process's row, and add it with its notes."""
+        data = self._data
         row["host"] = platform.node()
         if target.kind != "other":
-            syncs = settings.get("syncs", {}).get(target.name, [])
-            row["disk"] = disk_and_network.disk_row(syncs, target_metrics, row["restarts"])
-            row["grown_files"] = disk_and_network.largest_files(target_metrics, data_folder.GROWTH)
-            row["rewritten_files"] = disk_and_network.largest_files(target_metrics, data_folder.REWRITTEN)
+            _add_disk_use(row, data, target)
         if target.kind == "manager":
-            row["round_trips"] = settings.get("round_trips", {})
-        ran_throughout = samples.times and not (row["ended"] or row["restarts"])
-        if target.kind == "manager" and ran_throughout:
-            row["retained"] = retention.measure(target, samples, os.path.join(folder, FILES["metrics"]))
-        if settings.get("memory_limits"):
-            _capture_suspects(capturer, target, row)
-        log_start = log_positions.get(target.name)
-        counts = log_lines.count_since(log_start) if log_start is not None else None
-        row["log"] = counts.row() if counts is not None else None
-        if row["log"] is not None and counts is not None and row["ended"]:
-            row["log"]["last_lines"] = counts.ending()
-        if counts is not None and counts.unreadable:
-            unreadable.add(LOG_SOURCE, counts.first["unreadable"], target.name, counts.unreadable)
-        if row["log"] is not None and counts is not None and counts.lost:
-            row["log"]["lost"] = True
-        if target.name in settings.get("hybrids", ()):
+            _add_manager_figures(row, data, target, samples)
+        if data.settings.get("memory_limits"):
+            _capture_suspects(self._capturer, target, row)
+        counts = _add_log(row, data, target)
+        if target.name in data.settings.get("hybrids", ()):
             row["hybrid"] = True
         if target.kind == "worker" or row.get("hybrid"):
-            output = worker_output.summarise(target.name, row["pid"], log_positions, counts)
-            result.setdefault("_worker_logs", []).append(output)
-        result["rows"].append(row)
-        notes = [] if why else missing_data_notes(target, row)
-        for sentence in [*notes, *([LOST] if counts is not None and counts.lost else [])]:
-            names_by_note.setdefault(sentence, []).append(target.name)
-    result["unavailable"] += [sentence.format(all_of(names)) for sentence, names in names_by_note.items()]
-    add_contention(result["rows"], series, os.path.join(folder, FILES["metrics"]), window)
-    add_counters(result["rows"], series, os.path.join(folder, FILES["metrics"]))
-    add_heartbeat_errors(result["rows"], log_positions, os.path.join(folder, FILES["metrics"]))
-    if not was_running and own_series.times:
-        result["unavailable"].append(
-            f"The sampler on {platform.node()} ended {now - own_series.times[-1]:.0f} s before the run did: there is "
+            output = worker_output.summarise(target.name, row["pid"], data.log_positions, counts)
+            self._result.setdefault("_worker_logs", []).append(output)
+        self._result["rows"].append(row)
+        notes = missing_data_notes(target, row) if explain_gaps else []
+        if counts is not None and counts.lost:
+            notes.append(LOST)
+        for note in notes:
+            self._names_by_note.setdefault(note, []).append(target.name)
+
+
+def _add_disk_use(row: ProcessRow, data: _SamplerData, target: resource_sampling.Target) -> None:
+    metrics = data.metrics.get(target.name, {})
+    syncs = data.settings.get("syncs", {}).get(target.name, [])
+    row["disk"] = disk_and_network.disk_row(syncs, metrics, row["restarts"])
+    row["grown_files"] = disk_and_network.largest_files(metrics, data_folder.GROWTH)
+    row["rewritten_files"] = disk_and_network.largest_files(metrics, data_folder.REWRITTEN)
+
+
+def _add_manager_figures(
+    row: ProcessRow, data: _SamplerData, target: resource_sampling.Target, samples: Series
+) -> None:
+    row["round_trips"] = data.settings.get("round_trips", {})
+    ran_throughout = samples.times and not (row["ended"] or row["restarts"])
+    if ran_throughout:
+        row["retained"] = retention.measure(target, samples, data.metrics_file)
+
+
+def _add_log(row: ProcessRow, data: _SamplerData, target: resource_sampling.Target) -> log_lines.Counts | None:
+    """Add a summary of the process's log to its row. Return the log's counts, or None if it cannot be read."""
+    log_start = data.log_positions.get(target.name)
+    counts = log_lines.count_since(log_start) if log_start is not None else None
+    if counts is None:
+        row["log"] = None
+        return None
+    log = counts.row()
+    if row["ended"]:
+        log["last_lines"] = counts.ending()
+    if counts.unreadable:
+        data.unreadable.add(LOG_SOURCE, counts.first["unreadable"], target.name, counts.unreadable)
+    if counts.lost:
+        log["lost"] = True
+    row["log"] = log
+    return counts
+
+
+def _sampling_gaps(data: _SamplerData) -> list[str]:
+    """Return messages about data that is missing for every process on the host."""
+    messages = []
+    if not data.was_running and data.own_series.times:
+        messages.append(
+            f"The sampler on {platform.node()} ended {data.last_sample_age:.0f} s before the run did: there is "
             "no data for that time."
         )
     if not process_table.has_proc():
-        result["unavailable"].append(
+        messages.append(
             f"{platform.node()} has no /proc: its processes were sampled with ps, without open files and threads."
         )
-    result["sampler"] = sampler_row(own_series, metrics.get(resource_sampling.OWN, {}), settings["interval"])
-    if result["sampler"]:
-        result["sampler"]["free"] = disk_and_network.free_megabytes(folder)
-        # The busy time is from /proc/stat, so it takes the machine's CPUs, whatever our quota or affinity.
-        share = own_cpu_share(
-            [own_series, *series.values()], os.path.join(folder, FILES["metrics"]), window, os.cpu_count() or 1
-        )
-        result["sampler"]["own_cpu"] = None if share is None else round(share, 1)
-        result["sampler"]["machine"] = process_table.boot_id()[:8]
-        result["sampler"]["missed"] = 0.0 if was_running else round(now - own_series.times[-1], 1)
-    result["files"] = [_compress(folder, name) for name in FILES.values()]
-    result["unreadable"] = unreadable.rows()
-    result["captures"], result["capture_errors"] = capturer.pack(), capturer.errors()
+    return messages
+
+
+def _own_row(data: _SamplerData, window: tuple[float | None, float | None]) -> SamplerRow | None:
+    """Return the row of the sampler itself, or None if it took no sample."""
+    row = sampler_row(data.own_series, data.metrics.get(resource_sampling.OWN, {}), data.settings["interval"])
+    if not row:
+        return row
+    row["free"] = disk_and_network.free_megabytes(data.folder)
+    # The busy time is from /proc/stat, so it takes the machine's CPUs, whatever our quota or affinity.
+    share = own_cpu_share([data.own_series, *data.series.values()], data.metrics_file, window, os.cpu_count() or 1)
+    row["own_cpu"] = None if share is None else round(share, 1)
+    row["machine"] = process_table.boot_id()[:8]
+    row["missed"] = 0.0 if data.was_running else round(data.last_sample_age, 1)
+    return row
+
+
+def _add_hollow_workers(
+    result: SamplerResults, data: _SamplerData, targets: Sequence[resource_sampling.Target], retired: Sequence[str]
+) -> None:
+    """Add the hollow workers' statistics, their containers' exits, and when the ``retired`` containers stopped."""
     stats = {target.name: fleet_stats.read(target.stats_file) for target in targets if target.stats_file}
     result["hollow"] = [
-        fleet_stats.stats_between(settings["stats"][name], latest) for name, latest in stats.items() if latest
+        fleet_stats.stats_between(data.settings["stats"][name], latest) for name, latest in stats.items() if latest
     ]
-    for path in filter(None, (target.stats_file for target in targets)):
-        exits, misses = hollow_log.read_exits(path, own_series.times[0] if own_series.times else now)
+    paths = [target.stats_file for target in targets if target.stats_file]
+    since = data.own_series.times[0] if data.own_series.times else data.stopped_at
+    for path in paths:
+        exits, misses = hollow_log.read_exits(path, since)
         if exits:
-            result["_exits"] = {**result.get("_exits", {}), **exits}
-            result["_missed_heartbeats"] = {**result.get("_missed_heartbeats", {}), **misses}
+            result.setdefault("_exits", {}).update(exits)
+            result.setdefault("_missed_heartbeats", {}).update(misses)
     if retired:
-        logs = (hollow_log.read_stops(target.stats_file, set(retired)) for target in targets if target.stats_file)
-        result["_stops"] = {name: stopped_at for log in logs for name, stopped_at in log.items()}
-    if settings["images"]:
-        unreadable_events = Tally()
-        lines = data_lines(
-            os.path.join(folder, containerd_events.WATCH_FILE),
-            unreadable_events.callback_for(containerd_events.WATCH_FILE),
-        )
-        lifetimes = containerd_events.parse_lifetimes(lines, unreadable_events.add)
-        stale = bool(own_series.times) and now - own_series.times[-1] > settings["interval"] + STALE_SECONDS
-        if (stale or not was_running) and lifetimes["until"] is None:
-            lifetimes["until"] = own_series.times[-1] if own_series.times else lifetimes["since"]
-        result["containerd"] = {
-            **lifetimes,
-            "unreadable": unreadable_events.rows(),
-            "image_at_hand": settings["image_at_hand"],
-        }
-    return result
+        result["_stops"] = {}
+        for path in paths:
+            result["_stops"].update(hollow_log.read_stops(path, set(retired)))
+
+
+def _container_lifetimes(data: _SamplerData) -> dict[str, object]:
+    """Return what the watch of containerd recorded. If the sampler died or hung, the watch ends at its last sample."""
+    unreadable = Tally()
+    watch_file = os.path.join(data.folder, containerd_events.WATCH_FILE)
+    lines = data_lines(watch_file, unreadable.callback_for(containerd_events.WATCH_FILE))
+    lifetimes = containerd_events.parse_lifetimes(lines, unreadable.add)
+    sample_times = data.own_series.times
+    stale = bool(sample_times) and data.last_sample_age > data.settings["interval"] + STALE_SECONDS
+    if (stale or not data.was_running) and lifetimes["until"] is None:
+        lifetimes["until"] = sample_times[-1] if sample_times else lifetimes["since"]
+    return {**lifetimes, "unreadable": unreadable.rows(), "image_at_hand": data.settings["image_at_hand"]}
 
 
 def _capture_suspects(capturer: captures.Captures, target: resource_sampling.Target, row: ProcessRow) -> None:
