@@ -304,9 +304,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Measure
         folder = _marker_folder(options, reporter)
         restarts = RestartWatch(cluster, options.run_id, folder) if options.restarts else None
         async with restarts or contextlib.nullcontext():
-            measured = await _watch(
-                cluster, options, reporter, Changes(reporter, shared_journal), tracker, progress, restarts
-            )
+            changes = Changes(reporter, shared_journal)
+            measured = await _Watcher(cluster, options, reporter, changes, tracker, progress, restarts).watch()
         if episode := fault_marks.read_episode(folder):
             until = time.time() if measured["settled"] else None
             # After a short fault, the longest silence may be an ordinary one from before it.
@@ -331,95 +330,152 @@ def _marker_folder(options: Options, reporter: Reporter) -> Path:
     return reporter.work_dir if options.steady else Path(options.beside)
 
 
-async def _watch(
-    cluster: Cluster,
-    options: Options,
-    reporter: Reporter,
-    changes: Changes,
-    tracker: RecoveryTracker,
-    progress: FaultProgress,
-    restarts: RestartWatch | None,
-) -> Measurements:
-    observer = Observer(cluster)
-    folder, factor = _marker_folder(options, reporter), options.clock_factor
-    started = last_poll_at = time.time()
-    longest_gap, poll_count = 0.0, 0
-    sizes: Sizes = {}
-    deleted = Ledger.read(reporter.run_dir / "journal.jsonl").deleted()
-    retries = Retries(reporter)
-    unplaced = Unplaced()
-    settled, give_up_reason, connected = False, "", True
-    while True:
-        poll_started = time.monotonic()
-        progress.look(folder)
-        all_lost = progress.lost >= cluster.managers.keys()
-        connected = connected or (not all_lost and await cluster.reconnect(RECONNECT_PATIENCE))
+class _Watcher:
+    """The polling loop, which feeds ``changes``, ``tracker`` and ``progress``, and decides when to end."""
+
+    def __init__(
+        self,
+        cluster: Cluster,
+        options: Options,
+        reporter: Reporter,
+        changes: Changes,
+        tracker: RecoveryTracker,
+        progress: FaultProgress,
+        restarts: RestartWatch | None,
+    ) -> None:
+        self._cluster = cluster
+        self._options = options
+        self._reporter = reporter
+        self._changes = changes
+        self._tracker = tracker
+        self._progress = progress
+        self._restarts = restarts
+        self._observer = Observer(cluster)
+        self._folder = _marker_folder(options, reporter)
+        self._started = self._last_poll_at = time.time()
+        self._longest_gap = 0.0
+        self._poll_count = 0
+        self._sizes: Sizes = {}
+        self._deleted = Ledger.read(reporter.run_dir / "journal.jsonl").deleted()
+        self._retries = Retries(reporter)
+        self._unplaced = Unplaced()
+        self._connected = True
+        self._all_managers_lost = False
+        self._settled = False
+        self._give_up_reason: str | None = None
+
+    async def watch(self) -> Measurements:
+        """Poll until the cluster has recovered, recovery is ruled out, or the phase is stopped."""
+        while True:
+            poll_started = time.monotonic()
+            self._read_markers()
+            await self._try_poll()
+            self._assess()
+            if self._settled or self._give_up_reason:
+                break
+            if self._reporter.stopped():
+                self._reporter.end_early()
+                self._give_up_reason = self._reporter.stopped() or "it was stopped"
+                break
+            interval = max(self._options.interval, POLL_INTERVAL_FACTOR * self._observer.last_time)
+            await self._reporter.pause(interval - (time.monotonic() - poll_started))
+        return {
+            "started": round(self._started, 3),
+            "ended": round(time.time(), 3),
+            "duration": time.time() - self._started,
+            "looks": self._poll_count,
+            "resolution": self._longest_gap,
+            "settled": self._settled,
+            "unplaced_for": self._unplaced.seconds,
+            "why": self._give_up_reason or "",
+            "restarts": list(self._restarts.results.values()) if self._restarts else [],
+            **_measurements(self._tracker, self._sizes, self._progress),
+        }
+
+    def _read_markers(self) -> None:
+        self._progress.look(self._folder)
+        self._all_managers_lost = self._progress.lost >= self._cluster.managers.keys()
+
+    async def _try_poll(self) -> None:
+        """Poll if a manager can be reached. After a transient error, the next call reconnects first."""
+        if not self._connected and not self._all_managers_lost:
+            self._connected = await self._cluster.reconnect(RECONNECT_PATIENCE)
+        if not self._connected:
+            return
         try:
-            if connected:
-                if options.steady and not poll_count:
-                    services = (
-                        service for service in await observer.services() if run_id_of(service.name) == options.run_id
-                    )
-                    sizes = {service.name: size_of(service) for service in services}
-                asked_at, nodes, records = time.time(), await observer.nodes(), await observer.containers()
-                tracker.take(asked_at, nodes, [record for record in records if record.service_id not in deleted])
-                now = time.time()
-                changes.take_nodes(nodes)
-                changes.take(watched_records(records, options.run_id), now)
-                longest_gap, last_poll_at, poll_count = max(longest_gap, now - last_poll_at), now, poll_count + 1
-                if restarts and not restarts.has_begun:
-                    restarts.remember(state_of(options.run_id, nodes, await observer.services(), records))
-                if options.steady and not (folder / fault_marks.WATCHING).exists():
-                    (folder / fault_marks.WATCHING).touch()
+            await self._poll()
         except WarrenError as error:
-            retries.failed(error)
-            unplaced.poll_failed()
-            connected = not is_transient(error)
-        if progress.load and not (sizes or options.steady):
-            sizes = _expected_sizes(folder, options.run_id)
-        running, needed = tracker.running_by_slot(progress.lost, sizes), _needed_by_slot(sizes, tracker, progress)
-        count, expected = sum(map(len, running.values())), sum(needed.values())
-        lacking = expected - sum(map(changes.may_run, tracker.records.values()))
-        unplaced.take(tracker.records, lacking if connected else 0, has_ready_worker=bool(tracker.ready))
-        text = f"{count} containers run" if not needed else f"{count} of {expected} containers run"
+            self._retries.failed(error)
+            self._unplaced.poll_failed()
+            self._connected = not is_transient(error)
+
+    async def _poll(self) -> None:
+        """List the nodes and containers, and record them. Raises WarrenError."""
+        run_id = self._options.run_id
+        if self._options.steady and not self._poll_count:
+            services = await self._observer.services()
+            self._sizes = {service.name: size_of(service) for service in services if run_id_of(service.name) == run_id}
+        asked_at = time.time()
+        nodes = await self._observer.nodes()
+        records = await self._observer.containers()
+        self._tracker.take(asked_at, nodes, [record for record in records if record.service_id not in self._deleted])
+        now = time.time()
+        self._changes.take_nodes(nodes)
+        self._changes.take(watched_records(records, run_id), now)
+        self._longest_gap = max(self._longest_gap, now - self._last_poll_at)
+        self._last_poll_at = now
+        self._poll_count += 1
+        if self._restarts and not self._restarts.has_begun:
+            self._restarts.remember(state_of(run_id, nodes, await self._observer.services(), records))
+        if self._options.steady and not (self._folder / fault_marks.WATCHING).exists():
+            (self._folder / fault_marks.WATCHING).touch()
+
+    def _assess(self) -> None:
+        """Compare the running containers with those that are needed, and report the progress."""
+        tracker = self._tracker
+        progress = self._progress
+        if progress.load and not (self._sizes or self._options.steady):
+            self._sizes = _expected_sizes(self._folder, self._options.run_id)
+        running = tracker.running_by_slot(progress.lost, self._sizes)
+        needed = _needed_by_slot(self._sizes, tracker, progress)
+        count = sum(map(len, running.values()))
+        expected = sum(needed.values())
+        lacking = expected - sum(map(self._changes.may_run, tracker.records.values()))
+        self._unplaced.take(tracker.records, lacking if self._connected else 0, has_ready_worker=bool(tracker.ready))
+        text = f"{count} of {expected} containers run" if needed else f"{count} containers run"
         text += f", {len(tracker.ready)} of {len(tracker.status)} workers ready"
-        if progress.fault and restarts and not restarts.finished:
+        if progress.fault and self._restarts and not self._restarts.finished:
             text += ", waiting for the restarted manager"
-        elif progress.load and not connected and all_lost:
-            give_up_reason = "no manager is left"
-        elif progress.load and progress.fault:
-            now = time.time()
-            detected = _detection_over(tracker, progress, now, factor)
-            detected = detected and not _may_return(tracker, progress, now, factor)
-            running_again = all(len(running.get(slot, [])) >= count for slot, count in needed.items())
-            settled = detected and connected and running_again
-            no_worker_timeout = max(NO_WORKER / factor, 2 * tracker.heartbeat)
-            if detected and not tracker.ready and now - tracker.ready_at >= no_worker_timeout:
-                give_up_reason = "no worker is ready, and none came back"
-            elif detected and now - tracker.changed_at >= STALL_TIMEOUT:
-                give_up_reason = f"nothing has changed for {STALL_TIMEOUT:.0f} s" if connected else "no manager answers"
-        reporter.progress(count, expected, "containers", text, now=settled or bool(give_up_reason))
-        if settled or give_up_reason:
-            break
-        if reporter.stopped():
-            reporter.end_early()
-            give_up_reason = reporter.stopped() or "it was stopped"
-            break
-        await reporter.pause(
-            max(options.interval, POLL_INTERVAL_FACTOR * observer.last_time) - (time.monotonic() - poll_started)
-        )
-    return {
-        "started": round(started, 3),
-        "ended": round(time.time(), 3),
-        "duration": time.time() - started,
-        "looks": poll_count,
-        "resolution": longest_gap,
-        "settled": settled,
-        "unplaced_for": unplaced.seconds,
-        "why": "" if settled else give_up_reason,
-        "restarts": list(restarts.results.values()) if restarts else [],
-        **_measurements(tracker, sizes, progress),
-    }
+        elif progress.load:
+            self._decide(running, needed)
+        self._reporter.progress(count, expected, "containers", text, now=self._settled or bool(self._give_up_reason))
+
+    def _decide(self, running: dict[Slot, list[float]], needed: dict[Slot, int]) -> None:
+        """Decide whether the cluster has recovered, or cannot recover. The load must be complete."""
+        if not self._connected and self._all_managers_lost:
+            self._give_up_reason = "no manager is left"
+            return
+        if not self._progress.fault:
+            return
+        now = time.time()
+        if not _detection_over(self._tracker, self._progress, now, self._options.clock_factor):
+            return
+        if _may_return(self._tracker, self._progress, now, self._options.clock_factor):
+            return
+        running_again = all(len(running.get(slot, [])) >= count for slot, count in needed.items())
+        self._settled = self._connected and running_again
+        if not self._settled:
+            self._give_up_reason = self._reason_to_give_up(now)
+
+    def _reason_to_give_up(self, now: float) -> str | None:
+        """Return a reason to give up if no worker has been ready, or nothing has changed, for too long, else None."""
+        tracker = self._tracker
+        no_worker_timeout = max(NO_WORKER / self._options.clock_factor, 2 * tracker.heartbeat)
+        if not tracker.ready and now - tracker.ready_at >= no_worker_timeout:
+            return "no worker is ready, and none came back"
+        if now - tracker.changed_at >= STALL_TIMEOUT:
+            return f"nothing has changed for {STALL_TIMEOUT:.0f} s" if self._connected else "no manager answers"
+        return None
 
 
 def _detection_over(tracker: RecoveryTracker, progress: FaultProgress, now: float, factor: float) -> bool:
@@ -491,7 +547,7 @@ def _measurements(tracker: RecoveryTracker, sizes: Sizes, progress: FaultProgres
         )
     running = tracker.running_by_slot(progress.lost, sizes)
     all_restored = all(len(running.get(slot, [])) >= needed[slot] for slot in touched_slots)
-    bystanders = {
+    stopped_on_spared_workers = {
         container_id for container_id in tracker.stopped if tracker.ever[container_id].node_id not in progress.hit
     }
     restore_times = [running[slot][needed[slot] - 1] for slot in touched_slots] if all_restored else []
@@ -513,8 +569,8 @@ def _measurements(tracker: RecoveryTracker, sizes: Sizes, progress: FaultProgres
             {"time": round(moment, 3), "node": node, "status": status}
             for moment, node, status in tracker.changes[:MAX_STATUS_CHANGES]
         ],
-        "bystanders": len(bystanders & tracker.ran),
-        "bystanders_starting": len(bystanders - tracker.ran),
+        "bystanders": len(stopped_on_spared_workers & tracker.ran),
+        "bystanders_starting": len(stopped_on_spared_workers - tracker.ran),
         "heartbeat": round(tracker.regular_heartbeat, 3),
         "back": {
             node: None if node in progress.lost else back_at for node, back_at in tracker.back(progress.ended).items()
