@@ -58,8 +58,14 @@ from .await_report import (
 from .early_sightings import PollResults, from_journal
 
 if t.TYPE_CHECKING:
+    from collections.abc import Iterable
+
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
-    from ansible_collections.warren.load.plugins.module_utils.common.messages import ContainerRecord, NodeRecord
+    from ansible_collections.warren.load.plugins.module_utils.common.messages import (
+        ContainerRecord,
+        NodeRecord,
+        ServiceRecord,
+    )
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
 POLL_INTERVAL_FACTOR = 20  # wait at least this many times a poll's duration between polls, to keep the polling load low
@@ -126,13 +132,17 @@ class _Demand:
 
 
 class _Services:
-    """The services to wait for. Each attribute is keyed by service name."""
+    """The services to wait for. ``sizes``, ``sent`` and ``stamps`` are keyed by service name."""
 
     def __init__(self, events: list[dict[str, t.Any]], options: Options) -> None:
         """Start with the services that the journal records as successfully created."""
+        self._options = options
         self.sizes: Sizes = {}
         self.sent: dict[str, float] = {}
         self.stamps: dict[str, int] = {}  # each service's creation time on the leader's clock, in ns
+        self.lost: set[str] = set()  # the names of the services that Warren acknowledged and then lost
+        self._lost_replicas = 0
+        self.deleted: dict[str, str] = {}  # the names of the services that the run deleted, by id
         creates: dict[str, dict[str, t.Any]] = {}
         for event in events:
             name = str(event.get("service", ""))
@@ -142,6 +152,33 @@ class _Services:
                 creates[name] = event
             elif event["event"] in ("created", "found") and name in creates:
                 self.sizes[name], self.sent[name] = journaled_size(creates[name]), float(creates[name]["t"])
+
+    def drop(self, lost: Iterable[str], deleted: dict[str, str]) -> None:
+        """Stop waiting for the services that Warren lost, and for those that the run deleted."""
+        self.lost = set(lost) & self.sizes.keys()
+        for name in self.lost:
+            self._lost_replicas += self.sizes.pop(name) or 0
+        self.deleted = deleted
+        for name in deleted.values():
+            self.sizes.pop(name, None)
+
+    def add_listed(self, services: list[ServiceRecord], rollout_sizes: dict[str, int]) -> None:
+        """Add the run's services from a list reply. ``rollout_sizes`` has the size after the last rollout, by id."""
+        for service in services:
+            if not self._options.owns(service.name):
+                continue
+            size = self.sizes.setdefault(service.name, size_of(service))
+            # The containers of a resized or updated service cannot be timed from the service's creation.
+            if service.id in rollout_sizes:
+                self.sizes[service.name] = size and rollout_sizes[service.id]
+                self.sent.pop(service.name, None)
+            self.stamps[service.name] = nanoseconds(service.created_at)
+
+    def count_expected(self, demands: dict[Slot, _Demand]) -> int:
+        """Return the number of containers to wait for."""
+        if self._options.expected:
+            return max(0, self._options.expected - self._lost_replicas)
+        return sum(demand.replicas for demand in demands.values())
 
     @property
     def any_global(self) -> bool:
@@ -310,139 +347,199 @@ class _WorkerMonitor:
         return f"no worker has been ready for {silence:.0f} s" if silence >= NO_WORKER_TIMEOUT else None
 
 
+class _InitialState(t.NamedTuple):
+    """What the journal and the cluster show before the first poll."""
+
+    awaited: _Services
+    nodes: list[NodeRecord]  # listed only if a service is global
+    early: PollResults
+    capped: bool  # whether the creates ran at their rate limit
+
+
+class _Wait:
+    """The polling loop. It ends when all containers are running, or there is a reason to give up."""
+
+    def __init__(
+        self,
+        cluster: Cluster,
+        options: Options,
+        reporter: Reporter,
+        observer: Observer,
+        retries: Retries,
+        initial: _InitialState,
+    ) -> None:
+        self._options = options
+        self._reporter = reporter
+        self._retries = retries
+        self._observer = observer
+        self.awaited = initial.awaited
+        self.demands, self.stamps = self.awaited.demands_on(initial.nodes)
+        self.expected = self.awaited.count_expected(self.demands)
+        self.tracker = _ContainerTracker(options, initial.early, self.awaited.sizes)
+        self.poller = Observer(cluster)  # lists only containers, so that its counters show the cost of those polls
+        self._changes = Changes(reporter)
+        self._pace = ProgressMonitor(self.expected, reporter)
+        self._workers = _WorkerMonitor(self._observer, reporter, self._changes)
+        self.unplaced = Unplaced()
+        self.settled = False
+        self.longest_interval = options.interval
+        self.duration = 0.0
+        self.ended_at = 0.0
+        self._progress_text = ""
+
+    async def run(self) -> None:
+        """Poll until the wait ends. If all containers are running, also wait for any profiling to end."""
+        started = time.monotonic()
+        # Write a sample row as each container starts, so that a killed run still leaves samples.
+        # If the phase finishes, it overwrites the samples with the final state of every container.
+        with self._reporter.table(COLUMNS) as table:
+            await self._poll_until_over(table)
+        self.duration = time.monotonic() - started
+        self.ended_at = time.time()
+        if self.settled:
+            await self._pace.wait_for_capture()
+
+    async def list_final_nodes(self) -> list[NodeRecord] | None:
+        """Return the nodes. If they cannot be listed, report that as a problem and return None."""
+        try:
+            nodes = await self._observer.nodes()
+        except WarrenError as error:
+            self._reporter.problems.append(f"the ready nodes could not be counted at the end of the phase ({error})")
+            return None
+        self._changes.take_nodes(nodes)
+        return nodes
+
+    def repeat_progress(self) -> None:
+        self._reporter.progress(self.tracker.running, self.expected, "containers", self._progress_text, now=True)
+
+    async def _poll_until_over(self, table: samples.Table) -> None:
+        while True:
+            poll_started = time.monotonic()
+            try:
+                await self._poll(table)
+            except WarrenError as error:
+                self.unplaced.poll_failed()
+                self._retries.failed(error)
+            self.settled = self._is_settled()
+            give_up_reason = await self._reason_to_give_up()
+            self._report_progress(now=self.settled or give_up_reason is not None)
+            if self.settled:
+                return
+            if self._reporter.stopped() or give_up_reason:
+                self._reporter.end_early(give_up_reason or "it was stopped")
+                return
+            interval = max(self._options.interval, POLL_INTERVAL_FACTOR * self.poller.last_time)
+            self.longest_interval = max(self.longest_interval, interval)
+            await self._reporter.pause(interval - (time.monotonic() - poll_started))
+
+    async def _poll(self, table: samples.Table) -> None:
+        """List the containers, and write the samples of those that have started. Raises WarrenError."""
+        tracker = self.tracker
+        deleted = self.awaited.deleted
+        records = await self.poller.containers()
+        newly_running = tracker.record_poll([record for record in records if record.service_id not in deleted])
+        table.append(samples.lines(_sample_row(record, self.demands, self.stamps, tracker) for record in newly_running))
+        self._retries.answered()
+        self._changes.take(watched_records(records, self._options.run_id), time.time())
+        if self.awaited.any_global:
+            self.demands, self.stamps = self.awaited.demands_on(await self._observer.nodes())
+            self.expected = self._pace.expected = self.awaited.count_expected(self.demands)
+        lacking = tracker.lacking(self.demands, self._changes)
+        self.unplaced.take(tracker.records, lacking, has_ready_worker=self._changes.has_ready_worker)
+
+    def _is_settled(self) -> bool:
+        if self.tracker.running < self.expected:
+            return False
+        if self._options.expected is None and not self.tracker.all_running(self.demands):
+            return False
+        # Without a ready worker, a global service needs no container, but it does not run either.
+        return not self.awaited.any_global or any(slot.node for slot in self.demands)
+
+    async def _reason_to_give_up(self) -> str | None:
+        """Poll the nodes if due, and return the first reason to give up, or None."""
+        reason = await self._workers.poll() or self._retries.gone()
+        if reason or self.settled:
+            return reason
+        tracker = self.tracker
+        if reason := tracker.reason_to_give_up(self.demands):
+            return reason
+        return self._pace.reason_to_give_up(tracker.running, tracker.placed, tracker.pulling_count)
+
+    def _report_progress(self, *, now: bool) -> None:
+        running = self.tracker.running
+        placed = self.tracker.placed
+        suffix = self._workers.progress_suffix
+        self._progress_text = f"{running} of {self.expected} containers running, {placed} placed on nodes{suffix}"
+        brief = f"{running}/{self.expected} running, {placed} placed{suffix}"
+        self._reporter.progress(running, self.expected, "containers", with_brief(self._progress_text, brief), now=now)
+
+
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
     """Wait for all containers or the deadline. Return the ``await_containers`` module's measurements."""
     observer = Observer(cluster)
+    retries = Retries(reporter)
+    initial = await _read_initial_state(cluster, options, reporter, observer, retries)
+    wait = _Wait(cluster, options, reporter, observer, retries, initial)
+    await wait.run()
+    nodes = await wait.list_final_nodes()
+    times = _compute_times(wait.demands, wait.stamps, wait.tracker)
+    reporter.samples(COLUMNS, times.rows)
+    measured = _measurements(wait, times, nodes, options, capped=initial.capped)
+    probes = ProbeServices(cluster, options, reporter)
+    probed = await probes.finish() if wait.settled and not wait.awaited.lost else None
+    measured["probes"] = probed
+    await profile_probes_if_slow(probes, probed, reporter)
+    wait.repeat_progress()  # the last line is not about the probes
+    return measured | _clock_caveats(measured, times.impossible)
+
+
+async def _read_initial_state(
+    cluster: Cluster, options: Options, reporter: Reporter, observer: Observer, retries: Retries
+) -> _InitialState:
+    """Journal any lost writes, and find the services to wait for. Raise ValueError if the run has none."""
     events = list(journal.read(reporter.journal.path))
     awaited = _Services(events, options)
-    retries = Retries(reporter)
     rollout_sizes = {row["id"]: row["rollouts"][-1][2] for row in service_histories(events) if "rollouts" in row}
     listed_at = time.time()
     services = await retries(observer.services)
     await lost_writes.record_lost_writes(cluster, reporter, {service.id for service in services}, listed_at)
     events = list(journal.read(reporter.journal.path))
-    lost = set(lost_writes.lost_creates(events).values()) & awaited.sizes.keys()
-    lost_replicas = sum(awaited.sizes.pop(name) or 0 for name in lost)
-    deleted = Ledger(events).deleted()
-    for name in deleted.values():
-        awaited.sizes.pop(name, None)
-    for service in (service for service in services if options.owns(service.name)):
-        size = awaited.sizes.setdefault(service.name, size_of(service))
-        # The containers of a resized or updated service cannot be timed from the service's creation.
-        if service.id in rollout_sizes:
-            awaited.sizes[service.name] = size and rollout_sizes[service.id]
-            awaited.sent.pop(service.name, None)
-        awaited.stamps[service.name] = nanoseconds(service.created_at)
-    if not (awaited.sizes or options.expected or lost):
+    awaited.drop(lost_writes.lost_creates(events).values(), Ledger(events).deleted())
+    awaited.add_listed(services, rollout_sizes)
+    if not (awaited.sizes or options.expected or awaited.lost):
         raise ValueError(
             f"run_id: run {options.run_id} has no services on the cluster; create them first, under the same run id"
         )
-    demands, stamps = awaited.demands_on(await retries(observer.nodes) if awaited.any_global else [])
-
-    def count_expected() -> int:
-        requested = options.expected
-        return max(0, requested - lost_replicas) if requested else sum(demand.replicas for demand in demands.values())
-
-    expected = count_expected()
-    tracker = _ContainerTracker(options, from_journal(events, options.owns), awaited.sizes)
+    nodes = await retries(observer.nodes) if awaited.any_global else []
     capped = any(event.get("event") == CAPPED and event["first"] >= options.first for event in events)
-    poller = Observer(cluster)
-    changes, pace = Changes(reporter), ProgressMonitor(expected, reporter)
-    workers = _WorkerMonitor(observer, reporter, changes)
-    unplaced = Unplaced()
-    started = time.monotonic()
-    settled = False
-    longest_interval = options.interval
-    # Write a sample row as each container starts, so that a killed run still leaves samples.
-    # If the phase finishes, it overwrites the samples with the final state of every container.
-    with reporter.table(COLUMNS) as table:
-        while True:
-            poll_started = time.monotonic()
-            try:
-                records = await poller.containers()
-                newly_running = tracker.record_poll([record for record in records if record.service_id not in deleted])
-                table.append(samples.lines(_sample_row(record, demands, stamps, tracker) for record in newly_running))
-                retries.answered()
-                changes.take(watched_records(records, options.run_id), time.time())
-                if awaited.any_global:
-                    demands, stamps = awaited.demands_on(await observer.nodes())
-                    expected = pace.expected = count_expected()
-                lacking = tracker.lacking(demands, changes)
-                unplaced.take(tracker.records, lacking, has_ready_worker=changes.has_ready_worker)
-            except WarrenError as error:
-                unplaced.poll_failed()
-                retries.failed(error)
-            running = tracker.running
-            settled = running >= expected and (options.expected is not None or tracker.all_running(demands))
-            # Without a ready worker, a global service needs no container, but it does not run either.
-            settled = settled and (not awaited.any_global or any(slot.node for slot in demands))
-            give_up_reason = (
-                await workers.poll() or retries.gone() or (None if settled else tracker.reason_to_give_up(demands))
-            )
-            if not (settled or give_up_reason):
-                give_up_reason = pace.reason_to_give_up(running, tracker.placed, tracker.pulling_count)
-            text = (
-                f"{running} of {expected} containers running, {tracker.placed} placed on nodes{workers.progress_suffix}"
-            )
-            brief, giving_up = f"{running}/{expected} running, {tracker.placed} placed", give_up_reason is not None
-            reporter.progress(
-                running,
-                expected,
-                "containers",
-                with_brief(text, brief + workers.progress_suffix),
-                now=settled or giving_up,
-            )
-            if settled:
-                break
-            if reporter.stopped() or give_up_reason:
-                reporter.end_early(give_up_reason or "it was stopped")
-                break
-            interval = max(options.interval, POLL_INTERVAL_FACTOR * poller.last_time)
-            longest_interval = max(longest_interval, interval)
-            await reporter.pause(interval - (time.monotonic() - poll_started))
-    duration, ended_at = time.monotonic() - started, time.time()
-    if settled:
-        await pace.wait_for_capture()
-    nodes: list[NodeRecord] | None = None
-    try:
-        nodes = await observer.nodes()
-        changes.take_nodes(nodes)
-    except WarrenError as error:
-        reporter.problems.append(f"the ready nodes could not be counted at the end of the phase ({error})")
-    times = _compute_times(demands, stamps, tracker)
-    reporter.samples(COLUMNS, times.rows)
-    rows = _timeline_rows(demands, stamps, tracker)
-    scheduler = _scheduler_summary(demands, stamps, tracker)
-    create_seconds = (max(stamps.values(), default=0) - min(stamps.values(), default=0)) / 1e9
+    return _InitialState(awaited, nodes, from_journal(events, options.owns), capped)
+
+
+def _measurements(
+    wait: _Wait, times: _Times, nodes: list[NodeRecord] | None, options: Options, *, capped: bool
+) -> dict[str, object]:
+    """Return the measurements of a wait that has ended. ``capped`` says that the creates ran at their rate limit."""
+    tracker = wait.tracker
+    rows = _timeline_rows(wait.demands, wait.stamps, tracker)
+    scheduler = _scheduler_summary(wait.demands, wait.stamps, tracker)
+    create_seconds = (max(wait.stamps.values(), default=0) - min(wait.stamps.values(), default=0)) / 1e9
     # Mark the scheduling rate as capped if the create rate limit accounts for half or more of the scheduling time.
     if capped and create_seconds >= (scheduler["duration"]["value"] or 0.0) / 2:
         scheduler["rate"]["capped"] = CAP
-    sentences = []
-    if not settled:
-        placed_slots = _by_slot(tracker).keys()
-        placed_services = {slot.service for slot in placed_slots}
-        skipped = [slot for slot in demands.keys() - placed_slots if slot.service in placed_services]
-        sentences = describe_skipped_nodes(skipped) + explain_missing(
-            tracker.records.values(),
-            nodes,
-            unscheduled=times.unscheduled - len(skipped),
-            lost=len(awaited.sizes.keys() - awaited.stamps.keys()),
-            silent=time.monotonic() - tracker.grew_at,
-            now=time.time() + awaited.leader_ahead(),
-        )
+    sentences = [] if wait.settled else _why_missing(wait, nodes, times.unscheduled)
     by_node = Counter(record.node_id for record in tracker.records.values() if record.desired_state == "running")
-    measured = {
-        "expected": expected,
-        "lost": len(lost),
+    return {
+        "expected": wait.expected,
+        "lost": len(wait.awaited.lost),
         "records": len(tracker.records),
         "running": tracker.running,
-        "settled": settled,
+        "settled": wait.settled,
         "unscheduled": times.unscheduled,
-        "unplaced_for": unplaced.seconds,
+        "unplaced_for": wait.unplaced.seconds,
         "not_running": times.not_running,
-        **tracker.start_counts(demands, nodes or []),
-        "duration": duration,
-        "ended": ended_at,
+        **tracker.start_counts(wait.demands, nodes or []),
+        "duration": wait.duration,
+        "ended": wait.ended_at,
         "states": dict(Counter(record.actual_state for record in tracker.records.values()).most_common()),
         "scheduling_latency": censored(
             add_tick_intervals(summary(times.scheduling, "s"), scheduler["ticks"]), times.unscheduled_for
@@ -456,20 +553,30 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "ticks": rows,
         "scheduler": scheduler,
         "missing": sentences,
-        "polls": poller.looks,
+        "polls": wait.poller.looks,
         "poll_interval": options.interval,
-        "poll_interval_max": longest_interval,
-        "poll_time": poller.time,
-        "poll_share": 100 * poller.time / duration if duration else None,
-        "poll_bytes": poller.bytes,
+        "poll_interval_max": wait.longest_interval,
+        "poll_time": wait.poller.time,
+        "poll_share": 100 * wait.poller.time / wait.duration if wait.duration else None,
+        "poll_bytes": wait.poller.bytes,
         "poll_cpu_estimate": tracker.records_read * DECODE_SECONDS,
         "last_running": max(tracker.running_at.values(), default=None),
     }
-    probes = ProbeServices(cluster, options, reporter)
-    measured["probes"] = probed = await probes.finish() if settled and not lost else None
-    await profile_probes_if_slow(probes, probed, reporter)
-    reporter.progress(running, expected, "containers", text, now=True)  # the last line is not about the probes
-    return measured | _clock_caveats(measured, times.impossible)
+
+
+def _why_missing(wait: _Wait, nodes: list[NodeRecord] | None, unscheduled: int) -> list[str]:
+    """Return sentences that explain why some containers are not running."""
+    placed_slots = _by_slot(wait.tracker).keys()
+    placed_services = {slot.service for slot in placed_slots}
+    skipped = [slot for slot in wait.demands.keys() - placed_slots if slot.service in placed_services]
+    return describe_skipped_nodes(skipped) + explain_missing(
+        wait.tracker.records.values(),
+        nodes,
+        unscheduled=unscheduled - len(skipped),
+        lost=len(wait.awaited.sizes.keys() - wait.awaited.stamps.keys()),
+        silent=time.monotonic() - wait.tracker.grew_at,
+        now=time.time() + wait.awaited.leader_ahead(),
+    )
 
 
 def _clock_caveats(measurements: dict[str, t.Any], impossible: int) -> dict[str, t.Any]:
@@ -620,35 +727,51 @@ def _compute_times(demands: dict[Slot, _Demand], stamps: dict[Slot, int], tracke
     records = _by_slot(tracker)
     now = time.time()
     for slot, demand in sorted(demands.items()):
-        placement_stamps = sorted(tracker.placed_at[slot])[: demand.replicas]
-        stamp = stamps.get(slot)
         times.rows += [_sample_row(record, demands, stamps, tracker) for record in records[slot]]
         waited = now - demand.sent if demand.sent is not None else float("inf")
-        if stamp is not None:
-            for placed_ns in placement_stamps:
-                times.add_duration(times.scheduling, (placed_ns - stamp) / 1e9, waited if stamp else -MAX_CLOCK_SKEW)
-        missing = demand.replicas - len(placement_stamps)
-        times.unscheduled += missing
-        times.rows += [("", *slot, "", "", "unscheduled", "", demand.sent or "", "", "")] * missing
-        start_times = sorted(
-            (tracker.running_at[record.id], record.id) for record in records[slot] if record.id in tracker.running_at
-        )
-        start_times = start_times[: demand.replicas]
-        times.not_running += demand.replicas - len(start_times)
-        if demand.sent is not None:
-            for running_at, container_id in start_times:
-                earliest_start = max(demand.sent, tracker.not_running_at.get(container_id, 0.0))
-                times.add_start_time(running_at - demand.sent, earliest_start - demand.sent, waited)
-                times.gaps.append(max(0.0, running_at - earliest_start))
-                node = tracker.records[container_id].node_id
-                times.slowest_by_node[node] = max(running_at - demand.sent, times.slowest_by_node.get(node, 0.0))
-            for _replica in range(missing):
-                times.add_duration(times.scheduling, waited, waited)
-                times.unscheduled_for = min(waited, times.unscheduled_for or waited)
-            for _replica in range(demand.replicas - len(start_times)):
-                times.add_start_time(waited, waited, waited)
-                times.not_running_for = min(waited, times.not_running_for or waited)
+        missing = _add_scheduling_times(times, demand, stamps.get(slot), tracker.placed_at[slot], waited)
+        times.rows += [("", slot.service, slot.node, "", "", "unscheduled", "", demand.sent or "", "", "")] * missing
+        _add_start_times(times, demand, records[slot], tracker, waited)
     return times
+
+
+def _add_scheduling_times(
+    times: _Times, demand: _Demand, stamp: int | None, placed_at: list[int], waited: float
+) -> int:
+    """Add one slot's scheduling times, and return the number of its containers that were not placed."""
+    placement_stamps = sorted(placed_at)[: demand.replicas]
+    if stamp is not None:
+        limit = waited if stamp else -MAX_CLOCK_SKEW  # a stamp of 0 is missing, so the durations are impossible
+        for placed_ns in placement_stamps:
+            times.add_duration(times.scheduling, (placed_ns - stamp) / 1e9, limit)
+    missing = demand.replicas - len(placement_stamps)
+    times.unscheduled += missing
+    if demand.sent is not None:
+        for _replica in range(missing):
+            times.add_duration(times.scheduling, waited, waited)
+            times.unscheduled_for = min(waited, times.unscheduled_for or waited)
+    return missing
+
+
+def _add_start_times(
+    times: _Times, demand: _Demand, records: list[ContainerRecord], tracker: _ContainerTracker, waited: float
+) -> None:
+    """Add one slot's create-to-running times."""
+    starts = sorted((tracker.running_at[record.id], record.id) for record in records if record.id in tracker.running_at)
+    starts = starts[: demand.replicas]
+    not_running = demand.replicas - len(starts)
+    times.not_running += not_running
+    if demand.sent is None:
+        return
+    for running_at, container_id in starts:
+        earliest_start = max(demand.sent, tracker.not_running_at.get(container_id, 0.0))
+        times.add_start_time(running_at - demand.sent, earliest_start - demand.sent, waited)
+        times.gaps.append(max(0.0, running_at - earliest_start))
+        node = tracker.records[container_id].node_id
+        times.slowest_by_node[node] = max(running_at - demand.sent, times.slowest_by_node.get(node, 0.0))
+    for _replica in range(not_running):
+        times.add_start_time(waited, waited, waited)
+        times.not_running_for = min(waited, times.not_running_for or waited)
 
 
 # Deprecated aliases
