@@ -142,20 +142,9 @@ class Options:
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
     """Delete services, purge records and count leftovers. Return the ``cleanup`` module's measurements."""
     started = time.monotonic()
-    takes_measurements = options.one_run and not options.check_mode
-    cleanup, checks = await _prepare_cleanup(cluster, options, reporter), FinalChecks(cluster, reporter)
-    if takes_measurements:
-        await withdrawal.note(cluster, reporter)
-        await checks.before_deletes(cleanup.services.values(), cleanup.containers_left.values(), cleanup.foreign)
-        await checks.compare_managers(options.run_id)
-        if options.stop_timeout:
-            reporter.returned["_retired"] = await checks.wait_for_stops(
-                cleanup.services.values(), options.stop_timeout, options.run_id
-            )
-    if options.tell_containers:
-        reporter.returned["containers"] = _container_history(cleanup, reporter, checks)
-    if takes_measurements:
-        reporter.returned["_reported"] = checks.reported_running(hollow=not options.tell_containers)
+    cleanup = await _prepare_cleanup(cluster, options, reporter)
+    checks = FinalChecks(cluster, reporter)
+    await _inspect(cluster, cleanup, checks, options, reporter)
     vanished = cleanup.vanished
     if vanished and not options.losses_judged:
         reporter.end_early(
@@ -167,11 +156,42 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         await release(cluster, cleanup.claims, cleanup.retries)
         text = "the services are kept, and the cluster is released for other runs"
         reporter.progress(0, 0, "records", text, now=True)
-        return {
-            "services_vanished": vanished,
-            **read_back_part,
-            **(checks.measurements() if takes_measurements else {}),
-        }
+        measured = {"services_vanished": vanished, **read_back_part}
+    else:
+        measured = await _clean_up(cluster, cleanup, options, reporter)
+        measured["services_vanished"] = vanished
+        measured |= _leftover_measurements(cleanup, options)
+        measured["duration"] = time.monotonic() - started
+        measured |= cleanup.deletes.measurements()
+    if _takes_measurements(options):
+        measured |= checks.measurements()
+    return measured
+
+
+def _takes_measurements(options: Options) -> bool:
+    return options.one_run and not options.check_mode
+
+
+async def _inspect(
+    cluster: Cluster, cleanup: Cleanup, checks: FinalChecks, options: Options, reporter: Reporter
+) -> None:
+    """Make the final checks and report the containers, before anything is deleted."""
+    if _takes_measurements(options):
+        await withdrawal.note(cluster, reporter)
+        await checks.before_deletes(cleanup.services.values(), cleanup.containers_left.values(), cleanup.foreign)
+        await checks.compare_managers(options.run_id)
+        if options.stop_timeout:
+            reporter.returned["_retired"] = await checks.wait_for_stops(
+                cleanup.services.values(), options.stop_timeout, options.run_id
+            )
+    if options.tell_containers:
+        reporter.returned["containers"] = _container_history(cleanup, reporter, checks)
+    if _takes_measurements(options):
+        reporter.returned["_reported"] = checks.reported_running(hollow=not options.tell_containers)
+
+
+async def _clean_up(cluster: Cluster, cleanup: Cleanup, options: Options, reporter: Reporter) -> dict[str, object]:
+    """Remove what the runs created, read writes back and release the cluster. Return the counts and the read-back."""
     initial_counts = _initial_counts(cleanup, options)
     if cleanup.left and not options.check_mode:
         reporter.event(
@@ -179,7 +199,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         )
         reporter.extend()  # on an overloaded manager, the final checks can take the whole deadline
         reporter.allow_extra(SECONDS_PER_RECORD * len(cleanup.containers))
-        measuring = cleanup.deletes.measuring() if takes_measurements else contextlib.nullcontext()
+        measuring = cleanup.deletes.measuring() if _takes_measurements(options) else contextlib.nullcontext()
         async with renewing(cluster, options.run_id), measuring:
             await _remove(cleanup, options, reporter)
     if options.tell_containers:
@@ -190,25 +210,25 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         await _release(cluster, cleanup, options, reporter)
     cleanup.progress(now=True)
     final_counts = _final_counts(cleanup, options)
-    if takes_measurements and final_counts["containers_left"]:
+    if _takes_measurements(options) and final_counts["containers_left"]:
         Changes(reporter).take_states(cleanup.containers_left.values(), time.time())
     reporter.event(
         "cleaned", services_left=final_counts["services_left"], containers_left=final_counts["containers_left"]
     )
+    return {**initial_counts, **final_counts, **read_back_part}
+
+
+def _leftover_measurements(cleanup: Cleanup, options: Options) -> dict[str, object]:
+    """Return what became of the container records of the deleted services."""
+    if not _takes_measurements(options):
+        return {"containers_left_behind": None}
+    leftovers = cleanup.leftovers
+    fates = leftovers.fates().values()
     # Whether deleted services leave container records behind is unknown until Warren's reconciler has run.
-    fates_unknown = options.discard and cleanup.leftovers.waiting and cleanup.leftovers.left_behind
-    fates = (UNDECIDED if fates_unknown and fate == UNTOUCHED else fate for fate in cleanup.leftovers.fates().values())
-    return {
-        **initial_counts,
-        **final_counts,
-        **read_back_part,
-        "services_vanished": vanished,
-        "containers_left_behind": cleanup.leftovers.left_behind if takes_measurements and not fates_unknown else None,
-        **({"fates": count_fates(fates)} if takes_measurements else {}),
-        "duration": time.monotonic() - started,
-        **cleanup.deletes.measurements(),
-        **(checks.measurements() if takes_measurements else {}),
-    }
+    if options.discard and leftovers.waiting and leftovers.left_behind:
+        known_fates = (UNDECIDED if fate == UNTOUCHED else fate for fate in fates)
+        return {"containers_left_behind": None, "fates": count_fates(known_fates)}
+    return {"containers_left_behind": leftovers.left_behind, "fates": count_fates(fates)}
 
 
 async def _read_back(cluster: Cluster, cleanup: Cleanup, options: Options, reporter: Reporter) -> dict[str, object]:
