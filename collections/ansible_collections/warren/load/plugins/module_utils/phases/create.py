@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import dataclasses
+import functools
 import time
 import typing as t
 from collections import Counter
@@ -32,7 +33,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.calls import (
 )
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
 from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveMetrics
-from ansible_collections.warren.load.plugins.module_utils.engine.samples import lines
+from ansible_collections.warren.load.plugins.module_utils.engine.samples import Table, lines
 from ansible_collections.warren.load.plugins.module_utils.engine.status import with_brief
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, rate_number, summary
 from ansible_collections.warren.load.plugins.module_utils.timing.slow_calls import SlowCalls
@@ -102,70 +103,42 @@ class _Row(t.NamedTuple):
     error: str
 
 
-async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
-    """Create services until all exist or the deadline passes. Return the ``create`` module's measurements."""
-    rows: list[_Row] = []
-    counts: Counter[str] = Counter()
-    acknowledged: set[int] = set()
-    # Find the leader and connect to it before any timing starts.
-    await Retries(reporter)(lambda: cluster.leader(options.service_deadline))
-    service_mix, nodes = options.workload(), 0
-    if any(kind.mode == GLOBAL for kind in service_mix.kinds):
-        nodes = len(ready_workers(await Retries(reporter)(Observer(cluster).nodes)))
-    least_rate = reporter.limits.get("service-creation")
-    slow = SlowCalls(reporter, "creates", 1e3 * options.concurrency / least_rate if least_rate else None)
+class _Creator:
+    """Sends the creates, and records the outcome of each. ``nodes`` is the number of ready workers."""
 
-    async def create(index: int) -> None:
-        number = options.first + index
-        kind = service_mix.of(number)
-        name = service_mix.name(options.run_id, number)
-        request = kind.request(name)
-        reporter.event("create", service=name, replicas=kind.containers(nodes), mode=kind.mode)
-        sent = time.monotonic() - start
-        deadline = max(LEAST_DEADLINE, min(options.service_deadline, reporter.time_left()))
-        try:
-            created = await cluster.create_service(request, deadline)
-        except BaseException as interruption:  # after a cancellation or a bug, it is unknown whether the service exists
-            text = CUT_OFF if isinstance(interruption, asyncio.CancelledError) else describe_by_type(interruption)
-            reporter.event("ambiguous", service=name, id="", attempts=1, error=text)
-            raise
-        done = time.monotonic() - start
-        slow.add(1e3 * (done - sent))
-        service_id = created.service.id if created.service is not None else ""
-        error = text_of(created.error) if created.error is not None else ""
-        reporter.event(created.status, service=name, id=service_id, attempts=created.attempts, error=error)
-        counts[created.status] += 1
-        if created.status in ("created", "found"):
-            acknowledged.add(index)
-        rows.append(_Row(name, sent, done, created.status, created.attempts, service_id, error))
-        table.append(lines([(start_wall, *rows[-1])]))
+    def __init__(
+        self, cluster: Cluster, options: Options, reporter: Reporter, service_mix: Workload, nodes: int
+    ) -> None:
+        self._cluster = cluster
+        self._options = options
+        self._reporter = reporter
+        self._nodes = nodes
+        self._service_mix = service_mix
+        self.rows: list[_Row] = []
+        self.counts: Counter[str] = Counter()  # the number of creates with each status
+        self.acknowledged: set[int] = set()  # the indexes of the creates whose service exists
+        self.start = 0.0  # when sending began, on the monotonic clock; the times in the rows count from here
+        self.start_wall = 0.0  # the same moment as a Unix time
+        least_rate = reporter.limits.get("service-creation")
+        self._slow = SlowCalls(reporter, "creates", 1e3 * options.concurrency / least_rate if least_rate else None)
+        self._live_metrics = LiveMetrics()
+        self._counts_text = ""
 
-    live_metrics, counts_text = LiveMetrics(), ""
-
-    def progress(_done: int) -> None:
-        nonlocal counts_text
-        elapsed = max(time.monotonic() - start, _planned_time(len(rows), options.rate), 1e-6)
-        existing = counts["created"] + counts["found"]
-        failures = counts["failed"] + counts["ambiguous"]
-        counts_text = (
-            f"{existing} of {options.services} services created, {existing / elapsed:.1f}/s, {failures} failed"
-        )
-        percentiles, total = live_metrics.percentiles(), options.services
-        brief = f"{existing}/{total}, {failures} failed{percentiles}"
-        reporter.progress(
-            len(rows), total, "services", with_brief(counts_text + percentiles, brief), now=len(rows) == total
-        )
-
-    async def create_all() -> Recording:
+    async def create_all(self, table: Table) -> Recording:
+        """Send the creates at the configured rate, or else in a closed loop, and write their samples to ``table``."""
+        options = self._options
+        create = functools.partial(self._create, table)
+        self.start = time.monotonic()
+        self.start_wall = time.time()
         if not options.rate:
             return await closed_loop(
                 create,
                 options.services,
                 options.concurrency,
                 drain=DRAIN,
-                ended=reporter.stopped,
-                progress=progress,
-                keep=live_metrics.update_callback(),
+                ended=self._reporter.stopped,
+                progress=self._report_progress,
+                keep=self._live_metrics.update_callback(),
             )
         return await open_loop(
             create,
@@ -173,57 +146,124 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             outstanding=options.concurrency,
             patient=True,
             drain=DRAIN,
-            ended=reporter.stopped,
-            progress=progress,
-            keep=live_metrics.update_callback(),
+            ended=self._reporter.stopped,
+            progress=self._report_progress,
+            keep=self._live_metrics.update_callback(),
         )
 
-    reads, poller = TimedReads(cluster, reporter, adding=options.services), Poller(cluster, options.run_id, reporter)
+    def expected_replicas(self) -> dict[str, int]:
+        """Return the number of containers of each acknowledged service that is not meant to fail, by name."""
+        replicas = {}
+        for index in self.acknowledged:
+            number = self._options.first + index
+            kind = self._service_mix.of(number)
+            if not kind.failing:
+                replicas[self._service_mix.name(self._options.run_id, number)] = kind.containers(self._nodes)
+        return replicas
+
+    def report_final_progress(self) -> None:
+        text = self._counts_text + self._live_metrics.percentiles(fresh=True)
+        self._reporter.progress(len(self.rows), self._options.services, "services", text, now=True)
+
+    async def _create(self, table: Table, index: int) -> None:
+        reporter = self._reporter
+        number = self._options.first + index
+        kind = self._service_mix.of(number)
+        name = self._service_mix.name(self._options.run_id, number)
+        request = kind.request(name)
+        reporter.event("create", service=name, replicas=kind.containers(self._nodes), mode=kind.mode)
+        sent = time.monotonic() - self.start
+        deadline = max(LEAST_DEADLINE, min(self._options.service_deadline, reporter.time_left()))
+        try:
+            created = await self._cluster.create_service(request, deadline)
+        except BaseException as interruption:  # after a cancellation or a bug, it is unknown whether the service exists
+            text = CUT_OFF if isinstance(interruption, asyncio.CancelledError) else describe_by_type(interruption)
+            reporter.event("ambiguous", service=name, id="", attempts=1, error=text)
+            raise
+        done = time.monotonic() - self.start
+        self._slow.add(1e3 * (done - sent))
+        service_id = created.service.id if created.service is not None else ""
+        error = text_of(created.error) if created.error is not None else ""
+        reporter.event(created.status, service=name, id=service_id, attempts=created.attempts, error=error)
+        self.counts[created.status] += 1
+        if created.status in ("created", "found"):
+            self.acknowledged.add(index)
+        row = _Row(name, sent, done, created.status, created.attempts, service_id, error)
+        self.rows.append(row)
+        table.append(lines([(self.start_wall, *row)]))
+
+    def _report_progress(self, _done: int) -> None:
+        done = len(self.rows)
+        total = self._options.services
+        elapsed = max(time.monotonic() - self.start, _planned_time(done, self._options.rate), 1e-6)
+        existing = self.counts["created"] + self.counts["found"]
+        failures = self.counts["failed"] + self.counts["ambiguous"]
+        self._counts_text = f"{existing} of {total} services created, {existing / elapsed:.1f}/s, {failures} failed"
+        percentiles = self._live_metrics.percentiles()
+        text = with_brief(self._counts_text + percentiles, f"{existing}/{total}, {failures} failed{percentiles}")
+        self._reporter.progress(done, total, "services", text, now=done == total)
+
+
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
+    """Create services until all exist or the deadline passes. Return the ``create`` module's measurements."""
+    # Find the leader and connect to it before any timing starts.
+    await Retries(reporter)(lambda: cluster.leader(options.service_deadline))
+    service_mix = options.workload()
+    nodes = 0
+    if any(kind.mode == GLOBAL for kind in service_mix.kinds):
+        nodes = len(ready_workers(await Retries(reporter)(Observer(cluster).nodes)))
+    creator = _Creator(cluster, options, reporter, service_mix, nodes)
+    reads = TimedReads(cluster, reporter, adding=options.services)
+    poller = Poller(cluster, options.run_id, reporter)
     async with reads, poller:
         with reporter.table(COLUMNS) as table, Audit() as audit:
             async with reads.during():
-                start, start_wall = time.monotonic(), time.time()
-                recording = await create_all()
-        numbers = [options.first + index for index in acknowledged]
-        healthy = (number for number in numbers if not service_mix.of(number).failing)
-        replicas = {
-            service_mix.name(options.run_id, number): service_mix.of(number).containers(nodes) for number in healthy
-        }
-        await poller.poll_until_running(replicas, options.linger)
-    reporter.progress(
-        len(rows), options.services, "services", counts_text + live_metrics.percentiles(fresh=True), now=True
-    )
-    if recording.unsent or len(rows) < options.services:
+                recording = await creator.create_all(table)
+        await poller.poll_until_running(creator.expected_replicas(), options.linger)
+    creator.report_final_progress()
+    if recording.unsent or len(creator.rows) < options.services:
         reporter.end_early()
     untracked = recording.errors()
     # Creates that were still in flight when sending ended have an unknown outcome.
     for failure, count in untracked.items():
-        counts["ambiguous"] += count
+        creator.counts["ambiguous"] += count
         reporter.problems.append(f"{count} creates were not tracked to completion ({failure})")
+    causes = Counter(row.error for row in creator.rows if row.status in ("failed", "ambiguous")) + Counter(untracked)
+    return {
+        "services": options.services,
+        "workload": service_mix.digest() if options.kinds else "none",
+        "replicas": options.replicas,
+        **{status: creator.counts[status] for status in STATUSES},
+        "left_out": recording.unsent,
+        "causes": most_frequent(causes),
+        "attempts": sum(row.attempts for row in creator.rows),
+        "retries": sum(max(0, row.attempts - 1) for row in creator.rows),
+        "concurrency": options.concurrency,
+        **_timings(creator, recording, audit, options, reporter),
+        "reads": reads.measurements(),
+        "polls": poller.polls,
+    }
+
+
+def _timings(
+    creator: _Creator, recording: Recording, audit: Audit, options: Options, reporter: Reporter
+) -> dict[str, object]:
+    """Return the rates and times of the creates. If the configured rate was the limit, also journal that."""
+    rows = creator.rows
     existing = [row for row in rows if row.status in ("created", "found")]
-    duration = max(row.done for row in existing) - min(row.sent for row in rows) if existing else None
-    answered = recording.only(acknowledged.__contains__)
-    causes = Counter(row.error for row in rows if row.status in ("failed", "ambiguous")) + Counter(untracked)
+    answered = recording.only(creator.acknowledged.__contains__)
     first_sent = min((row.sent for row in rows), default=0.0)
-    stall_seconds = [audit.stalls.within(start + first_sent, start + row.done) for row in existing]
+    last_done = max((row.done for row in existing), default=0.0)
+    stall_seconds = [audit.stalls.within(creator.start + first_sent, creator.start + row.done) for row in existing]
     planned_seconds = _planned_time(len(rows), options.rate)
     rate = _rate([row.done for row in existing], first_sent, planned_seconds)
     if _kept_up(rows, options.rate):
         rate["capped"] = CAP
         reporter.event(CAPPED, first=options.first)
     return {
-        "services": options.services,
-        "workload": service_mix.digest() if options.kinds else "none",
-        "replicas": options.replicas,
-        **{status: counts[status] for status in STATUSES},
-        "left_out": recording.unsent,
-        "causes": most_frequent(causes),
-        "attempts": sum(row.attempts for row in rows),
-        "retries": sum(max(0, row.attempts - 1) for row in rows),
-        "concurrency": options.concurrency,
         "rate_planned": options.rate or None,
         "send_lag": summary(recording.send_lag() if options.rate else [], "ms"),
-        "duration": duration,
+        "duration": last_done - first_sent if existing else None,
         "rate": rate,
         "stalled": max(stall_seconds, default=0.0),
         "server_rate": _rate(
@@ -231,10 +271,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         ),
         "service_time": _summarize_times(answered.service_time(), len(recording)),
         "response_time": _summarize_times(answered.response_time() if options.rate else [], len(recording)),
-        "first_sent": start_wall + min(row.sent for row in rows) if rows else None,
-        "last_acknowledged": start_wall + max(row.done for row in existing) if existing else None,
-        "reads": reads.measurements(),
-        "polls": poller.polls,
+        "first_sent": creator.start_wall + first_sent if rows else None,
+        "last_acknowledged": creator.start_wall + last_done if existing else None,
     }
 
 
