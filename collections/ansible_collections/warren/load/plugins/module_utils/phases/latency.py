@@ -90,6 +90,14 @@ class Options(CallOptions):
             )
 
 
+class _Schedule(t.NamedTuple):
+    """When the calls are due. A closed loop has a rate of 0, no offsets and no duration."""
+
+    rate: float
+    offsets: list[float]
+    seconds: float | None
+
+
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
     """Send the calls, and return the ``latency`` module's measurements.
 
@@ -101,9 +109,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     encoded = await retries(lambda: encoded_requests(client, options.run_id, mix))
     calls = Calls(mix, options.calls, options.drawn_from, encoded)
     is_open_loop = not options.concurrency
-    rate = options.rate if is_open_loop else 0.0
-    offsets = schedule(options.arrivals, rate, options.calls, options.drawn_from) if is_open_loop else []
-    seconds = schedule_duration(options.arrivals, rate, options.calls) if is_open_loop else None
+    rate, offsets, seconds = _plan_schedule(options)
     probes = ProbeServices(cluster, options, reporter)
     sender = Sender(options.generators, 0, options, reporter)
     with reporter.table(COLUMNS) as table:
@@ -139,38 +145,24 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     if sender.shared or recording.failed > failed_before_checks:
         with reporter.table(COLUMNS) as table:
             calls_into(table, calls.plan.__getitem__)(recording)
-    text = f"{len(recording)} of {options.calls} calls{final_text(recording)}"
-    reporter.progress(len(recording), options.calls, "calls", text, now=True)
-    missing_load = shortfall(recording, offsets) if is_open_loop else ""
-    if recording.gave_up:
-        reporter.problems.append(f"{missing_load}: {GAVE_UP}")
-    elif recording.left_out:
-        reporter.end_early()
-    reporter.problems += calls.closings()
-    lag = recording.own_lag() if is_open_loop else []
-    reporter.audit = {"generator": audit.report(lag, options.shares_host_with, missing_load)}
+    _report_sending(recording, calls, offsets, audit, options, reporter)
     sender.conclude()
     calls.tally(warm_up_recording)
     calls.tally(recording, judged=True)
     await calls.settle(reporter, warm_up_recording, recording)
     episodes = read_episodes(reporter.run_dir) if options.beside_faults else []
-    fault_periods, excused_seconds = around_faults(recording, episodes), 0.0
+    fault_periods = around_faults(recording, episodes)
+    excused_seconds = 0.0
     if fault_periods:
         calls.excused, excused_seconds = touched(recording, episodes, manager, cluster.managers)
-        recording = recording.only(lambda index: index not in calls.excused) if calls.excused else recording
+        recording = _without(recording, calls.excused)
     count = options.calls - len(calls.excused)
     measured = {
         **describe_mix(calls),
         "manager": manager,
         "started": started_at,
         "ended": ended_at,
-        **(
-            summarize_calls(recording, count, timeout=options.timeout, planned=False)
-            if seconds is None
-            else summarize_open_loop(recording, count, seconds, options, audit.stalls, excused_seconds)
-        ),
-        "rate_planned": rate if is_open_loop else None,
-        "arrivals": options.arrivals if is_open_loop else None,
+        **_summarize(recording, count, seconds, options, audit, excused_seconds),
         "seed": options.drawn_from,
         "concurrency": options.concurrency,
         "calibration": baseline,
@@ -187,6 +179,46 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     if is_open_loop:
         await profile_if_slow(client, calls, recording, rate, probes, probe_results, options, reporter)
     return add_scheduler_ticks(measured)
+
+
+def _plan_schedule(options: Options) -> _Schedule:
+    if options.concurrency:
+        return _Schedule(0.0, [], None)
+    offsets = schedule(options.arrivals, options.rate, options.calls, options.drawn_from)
+    return _Schedule(options.rate, offsets, schedule_duration(options.arrivals, options.rate, options.calls))
+
+
+def _report_sending(
+    recording: Recording, calls: Calls, offsets: list[float], audit: Audit, options: Options, reporter: Reporter
+) -> None:
+    """Report how many calls were sent, why any were not, and whether the load generator kept up."""
+    is_open_loop = not options.concurrency
+    text = f"{len(recording)} of {options.calls} calls{final_text(recording)}"
+    reporter.progress(len(recording), options.calls, "calls", text, now=True)
+    missing_load = shortfall(recording, offsets) if is_open_loop else ""
+    if recording.gave_up:
+        reporter.problems.append(f"{missing_load}: {GAVE_UP}")
+    elif recording.left_out:
+        reporter.end_early()
+    reporter.problems += calls.closings()
+    lag = recording.own_lag() if is_open_loop else []
+    reporter.audit = {"generator": audit.report(lag, options.shares_host_with, missing_load)}
+
+
+def _without(recording: Recording, excused: set[int]) -> Recording:
+    """Return the recording without the calls that have these indexes."""
+    return recording.only(lambda index: index not in excused) if excused else recording
+
+
+def _summarize(
+    recording: Recording, count: int, seconds: float | None, options: Options, audit: Audit, excused_seconds: float
+) -> dict[str, object]:
+    """Summarize ``count`` calls and their schedule. ``seconds`` is its duration, or None for a closed loop."""
+    if seconds is None:
+        summary = summarize_calls(recording, count, timeout=options.timeout, planned=False)
+        return {**summary, "rate_planned": None, "arrivals": None}
+    summary = summarize_open_loop(recording, count, seconds, options, audit.stalls, excused_seconds)
+    return {**summary, "rate_planned": options.rate, "arrivals": options.arrivals}
 
 
 async def _send(
