@@ -164,40 +164,53 @@ def find(
     belongs to an untrusted user. Unless the user gave a ``match``, ``api_addresses`` finds Warren's node of that
     ``kind`` and ``name`` instead. For a manager or worker, a wrapper resolves to the node that it started.
     """
-
-    def unwrapped(pid: int) -> int:
-        return warren_nodes.behind(pid) if kind in ("manager", "worker") else pid
-
     if pid_file:
         pid = _running_pid(pid_file)
         if pid is not None:
-            return unwrapped(pid), ""
+            return _unwrapped(pid, kind), ""
     if api_addresses and (not match or match == generated(match.rpartition("(?#")[0])):
         return warren_nodes.find(kind or "manager", api_addresses, name or "")
     if match:
-        pattern, own_pid = re.compile(match), os.getpid()
-        lines = {pid: line for pid, line in process_table.command_lines().items() if pid != own_pid}
-        host, _colon, port = (listens or "").rpartition(":")
-        matching = sorted({unwrapped(pid) for pid, line in lines.items() if pattern.search(line)})
-        plausible = [pid for pid in matching if _is_plausible(pid, int(port or 0), host)]
-        if len(plausible) > 1 and port:
-            plausible = [pid for pid in plausible if process_table.is_listening(pid, int(port), host)] or plausible
-        if len(plausible) == 1:
-            return plausible[0], ""
-        if plausible:
-            return None, f"{len(plausible)} processes on the host match"
-        if matching:
-            owner = " and ".join(sorted(map(state_folder.user_name, process_table.user_ids(matching[0]))))
-            return None, (
-                f"process {matching[0]} has the expected command line, but belongs to {owner}, "
-                "not to root or the login user"
-            )
-        if port and process_table.has_hidden_listener(int(port), host):
-            return None, f"the login user cannot see which process listens on {listens}: log in as root"
-        return None, warren_nodes.NOT_RUNNING
+        return _find_by_command_line(match, listens, kind)
     if pid_file:
         return None, f"the process in {pid_file} is not running"
     return None, "Ansible has no login details for its host (list it in the inventory)"
+
+
+def _unwrapped(pid: int, kind: str | None) -> int:
+    """Return the manager or worker that the wrapper ``pid`` started, or ``pid`` itself."""
+    return warren_nodes.behind(pid) if kind in ("manager", "worker") else pid
+
+
+def _find_by_command_line(match: str, listens: str | None, kind: str | None) -> tuple[int | None, str]:
+    """Find the one trustworthy process whose command line matches. The arguments and result are those of find()."""
+    matching = _matching_pids(match, kind)
+    host, _colon, port = (listens or "").rpartition(":")
+    plausible = [pid for pid in matching if _is_plausible(pid, int(port or 0), host)]
+    if len(plausible) > 1 and port:
+        listening = [pid for pid in plausible if process_table.is_listening(pid, int(port), host)]
+        plausible = listening or plausible
+    if len(plausible) == 1:
+        return plausible[0], ""
+    if plausible:
+        return None, f"{len(plausible)} processes on the host match"
+    if matching:
+        owner = " and ".join(sorted(map(state_folder.user_name, process_table.user_ids(matching[0]))))
+        return None, (
+            f"process {matching[0]} has the expected command line, but belongs to {owner}, "
+            "not to root or the login user"
+        )
+    if port and process_table.has_hidden_listener(int(port), host):
+        return None, f"the login user cannot see which process listens on {listens}: log in as root"
+    return None, warren_nodes.NOT_RUNNING
+
+
+def _matching_pids(match: str, kind: str | None) -> list[int]:
+    """Return the sorted pids of the other processes whose command line matches, with wrappers resolved."""
+    pattern = re.compile(match)
+    own_pid = os.getpid()
+    lines = process_table.command_lines()
+    return sorted({_unwrapped(pid, kind) for pid, line in lines.items() if pid != own_pid and pattern.search(line)})
 
 
 def _is_plausible(pid: int, port: int, host: str) -> bool:
