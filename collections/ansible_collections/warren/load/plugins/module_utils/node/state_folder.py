@@ -194,7 +194,9 @@ def _open_folder(path: str, make: bool) -> int:
     if not os.path.isabs(path):
         raise StateFolderError(f"{path} is not an absolute path: start it with /.")
     names = _components(path)
-    handle, current_path, link_count = os.open("/", OPEN_FOLDER_FLAGS), "/", 0
+    current_path = "/"
+    link_count = 0
+    handle = os.open(current_path, OPEN_FOLDER_FLAGS)
     try:
         is_private = _check_permissions(current_path, os.fstat(handle), last=not names)
         while names:
@@ -205,31 +207,21 @@ def _open_folder(path: str, make: bool) -> int:
             except FileNotFoundError:
                 if not make:
                     raise
-                try:
-                    os.mkdir(name, 0o700, dir_fd=handle)
-                except FileExistsError:
-                    pass  # another process created the folder first; it is checked below like any other
-                except OSError as error:  # re-raise with the full path, because the error has only the last component
-                    raise type(error)(error.errno, error.strerror, next_path) from error
+                _make_subfolder(handle, name, next_path)
                 next_handle = os.open(name, OPEN_FOLDER_FLAGS, dir_fd=handle)
             except OSError as error:
-                status = os.stat(name, dir_fd=handle, follow_symlinks=False)
-                if not stat.S_ISLNK(status.st_mode):
-                    raise type(error)(error.errno, error.strerror, next_path) from error
                 link_count += 1
                 # Follow trusted symlinks, such as /tmp on macOS.
                 # A symlink is unsafe if other users can write to its folder, or if it is the path's last component.
-                if not is_private or not names or status.st_uid not in _trusted_uids() or link_count > MAX_SYMLINKS:
-                    raise StateFolderError(
-                        f"{next_path} is a link owned by {user_name(status.st_uid)}, and is not followed: remove it, "
-                        "or set warren_load_state_dir to the target folder."
-                    ) from error
-                target = os.readlink(name, dir_fd=handle)
+                may_follow = is_private and bool(names) and link_count <= MAX_SYMLINKS
+                target = _read_trusted_link(handle, name, next_path, error, may_follow=may_follow)
                 names = _components(target) + names
-                next_handle = os.open("/" if os.path.isabs(target) else ".", OPEN_FOLDER_FLAGS, dir_fd=handle)
-                next_path = "/" if os.path.isabs(target) else current_path
+                origin = "/" if os.path.isabs(target) else "."
+                next_handle = os.open(origin, OPEN_FOLDER_FLAGS, dir_fd=handle)
+                next_path = os.path.normpath(os.path.join(current_path, origin))
             os.close(handle)
-            handle, current_path = next_handle, next_path
+            handle = next_handle
+            current_path = next_path
             is_private = _check_permissions(current_path, os.fstat(handle), last=not names)
     except FileNotFoundError as error:
         os.close(handle)
@@ -238,6 +230,33 @@ def _open_folder(path: str, make: bool) -> int:
         os.close(handle)
         raise
     return handle
+
+
+def _make_subfolder(parent_fd: int, name: str, path: str) -> None:
+    """Create the private folder ``name`` in an open folder. ``path`` is its full path. Raises OSError."""
+    try:
+        os.mkdir(name, 0o700, dir_fd=parent_fd)
+    except FileExistsError:
+        pass  # another process created the folder first; the caller checks it like any other
+    except OSError as error:  # re-raise with the full path, because the error has only the last component
+        raise type(error)(error.errno, error.strerror, path) from error
+
+
+def _read_trusted_link(parent_fd: int, name: str, path: str, open_error: OSError, *, may_follow: bool) -> str:
+    """Return the target of the symlink ``name``, which could not be opened as a folder. ``path`` is its full path.
+
+    Raises ``open_error`` with the full path if it is not a symlink. Raises StateFolderError unless ``may_follow`` is
+    true and a trusted user owns the symlink.
+    """
+    status = os.stat(name, dir_fd=parent_fd, follow_symlinks=False)
+    if not stat.S_ISLNK(status.st_mode):
+        raise type(open_error)(open_error.errno, open_error.strerror, path) from open_error
+    if not may_follow or status.st_uid not in _trusted_uids():
+        raise StateFolderError(
+            f"{path} is a link owned by {user_name(status.st_uid)}, and is not followed: remove it, "
+            "or set warren_load_state_dir to the target folder."
+        ) from open_error
+    return os.readlink(name, dir_fd=parent_fd)
 
 
 def _components(path: str) -> list[str]:
