@@ -545,36 +545,79 @@ def _write_record(path: str, record: Record) -> None:
 
 
 def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
+    """Wait until the log shows the pattern and every port is open. Raises SupervisionError."""
     pattern = re.compile(program.ready_pattern, re.MULTILINE) if program.ready_pattern else None
+    if program.confirmed_later:
+        _watch_for_early_exit(program, child, began, pattern)
+        return
     matched = pattern is None
-    timeout_factor, cpu = 1, 0.0
+    timeout = _ReadyTimeout(program, child.pid)
     while True:
-        # Check for an exit first: if Warren cannot bind its port, it logs that it is ready and then exits with 0.
-        code = child.exit_code()
-        if code is not None:
-            raise _exit_error(program, f"{program.name} ended with exit code {code} before it was ready.", code)
-        if not matched and pattern is not None:
-            matched = pattern.search(process_table.read_text(program.log_file)) is not None
-        if program.confirmed_later:
-            timed_out = time.monotonic() - began > program.ready_timeout
-            if timed_out or (pattern and matched) or any(_accepts_connections(port) for port in program.ready_ports):
-                return
-        elif matched and all(_accepts_connections(port) for port in program.ready_ports):
+        _raise_if_exited(program, child)
+        matched = matched or _log_shows(program, pattern)
+        if matched and all(_accepts_connections(port) for port in program.ready_ports):
             return
-        elif time.monotonic() - began > timeout_factor * program.ready_timeout:
-            # Keep waiting while the program uses CPU: at startup, Warren generates a 4096-bit RSA key.
-            # The time to generate an RSA key varies widely, and can be minutes on a slow host.
-            usage = process_table.usage(child.pid)
-            cpu_before, cpu = cpu, (usage.cpu if usage else None) or 0.0
-            computing = cpu - cpu_before >= MIN_BUSY_CPU_SHARE * program.ready_timeout
-            if not computing or timeout_factor == MAX_TIMEOUT_FACTOR:
-                waited = f"{timeout_factor * program.ready_timeout:g} s{' of CPU time' if computing else ''}"
-                missing = "it does not listen yet" if matched else f"its log does not show {program.ready_pattern!r}"
-                raise SupervisionError(
-                    f"{program.name} was not ready after {waited}: {missing}.", log_tail(program.log_file)
-                )
-            timeout_factor += 1
+        if time.monotonic() - began > timeout.seconds:
+            timeout.extend_or_raise(matched)
         time.sleep(POLL)
+
+
+def _watch_for_early_exit(
+    program: Program, child: _Child | _Unit, began: float, pattern: re.Pattern[str] | None
+) -> None:
+    """Wait until the log shows the pattern, a port opens or the time is over. Raises SupervisionError after an exit."""
+    while True:
+        _raise_if_exited(program, child)
+        matched = _log_shows(program, pattern)
+        timed_out = time.monotonic() - began > program.ready_timeout
+        if timed_out or matched or any(_accepts_connections(port) for port in program.ready_ports):
+            return
+        time.sleep(POLL)
+
+
+def _raise_if_exited(program: Program, child: _Child | _Unit) -> None:
+    """Raise SupervisionError if the program has exited.
+
+    Check this before readiness: if Warren cannot bind its port, it logs that it is ready and then exits with 0.
+    """
+    code = child.exit_code()
+    if code is not None:
+        raise _exit_error(program, f"{program.name} ended with exit code {code} before it was ready.", code)
+
+
+def _log_shows(program: Program, pattern: re.Pattern[str] | None) -> bool:
+    return pattern is not None and pattern.search(process_table.read_text(program.log_file)) is not None
+
+
+class _ReadyTimeout:
+    """The time that a program has to become ready, which is extended while it uses CPU.
+
+    At startup, Warren generates a 4096-bit RSA key. The time for that varies widely, and can be minutes on a slow host.
+    """
+
+    def __init__(self, program: Program, pid: int) -> None:
+        self._program = program
+        self._pid = pid
+        self._factor = 1
+        self._cpu_seconds = 0.0
+
+    @property
+    def seconds(self) -> float:
+        return self._factor * self._program.ready_timeout
+
+    def extend_or_raise(self, matched: bool) -> None:
+        """Extend the expired timeout, or raise SupervisionError. ``matched`` is whether the log shows the pattern."""
+        program = self._program
+        usage = process_table.usage(self._pid)
+        cpu_seconds = (usage.cpu if usage else None) or 0.0
+        computing = cpu_seconds - self._cpu_seconds >= MIN_BUSY_CPU_SHARE * program.ready_timeout
+        if computing and self._factor < MAX_TIMEOUT_FACTOR:
+            self._factor += 1
+            self._cpu_seconds = cpu_seconds
+            return
+        waited = f"{self.seconds:g} s{' of CPU time' if computing else ''}"
+        missing = "it does not listen yet" if matched else f"its log does not show {program.ready_pattern!r}"
+        raise SupervisionError(f"{program.name} was not ready after {waited}: {missing}.", log_tail(program.log_file))
 
 
 def _terminate(record: Record, timeout: float) -> bool:
