@@ -255,6 +255,16 @@ def test_verbose_output_is_ansibles_own_without_secrets(in_play, capfd, event, l
     assert "tried (removed)" in output
 
 
+@pytest.mark.parametrize(("verbosity", "action"), [(0, "ansible.builtin.debug"), (3, "ansible.builtin.command")])
+def test_secrets_are_masked_in_the_first_result_that_is_shown(in_play, capfd, verbosity, action):
+    outcome = task_result({"msg": "tried mauve-4711-heron"})
+    outcome.task.action = action
+    in_play(verbosity).v2_runner_on_ok(outcome)
+    output = capfd.readouterr().out
+    assert "tried (removed)" in output
+    assert "mauve-4711-heron" not in output
+
+
 def test_an_ignored_failure_is_not_shown(in_play, capfd):
     shown = in_play()
     shown.v2_runner_on_failed(task_result({"msg": "never mind"}), ignore_errors=True)

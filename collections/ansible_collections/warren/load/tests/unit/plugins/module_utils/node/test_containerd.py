@@ -10,6 +10,7 @@ import os
 import shutil
 import subprocess
 import threading
+from types import SimpleNamespace
 
 import pytest
 
@@ -191,6 +192,30 @@ def test_a_watch_that_was_killed_says_so(tmp_path, monkeypatch, ran, until):
     for name in ("logs.json", *sampler.FILES.values()):
         (tmp_path / name).write_text("{}")
     (tmp_path / "containers.csv").write_text("heading\n10.0,answers,,\n")
+    assert sampler.collect(str(tmp_path), "run", (None, None))["containerd"]["until"] == until
+
+
+@pytest.mark.parametrize(
+    ("running", "sample_age", "last_event", "until"),
+    [
+        pytest.param(True, 1.0, "answers", None, id="healthy"),
+        pytest.param(True, 100.0, "answers", 20.0, id="hung"),
+        pytest.param(False, 1.0, "answers", 20.0, id="killed"),
+        pytest.param(True, 100.0, "full", 15.0, id="hung-after-the-watch-ended"),
+        pytest.param(False, 1.0, "full", 15.0, id="killed-after-the-watch-ended"),
+    ],
+)
+def test_a_watch_ends_at_the_last_sample_unless_it_ended_before(
+    tmp_path, monkeypatch, running, sample_age, last_event, until
+):
+    settings = {"run_id": "run", "interval": 1.0, "images": ["a"], "image_at_hand": True}
+    monkeypatch.setattr(resource_sampling, "load", lambda _path: ([], settings))
+    monkeypatch.setattr(sampler, "stop", lambda _folder: "run" if running else "")
+    monkeypatch.setattr(sampler, "time", SimpleNamespace(time=lambda: 20.0 + sample_age))
+    (tmp_path / "logs.json").write_text("{}")
+    (tmp_path / "metrics.csv").write_text("heading\n")
+    (tmp_path / "resources.csv").write_text(f"heading\n20.0,{resource_sampling.OWN},7,1,1000,1000,0.1,5,1\n")
+    (tmp_path / "containers.csv").write_text(f"heading\n10.0,answers,,\n15.0,{last_event},,\n")
     assert sampler.collect(str(tmp_path), "run", (None, None))["containerd"]["until"] == until
 
 

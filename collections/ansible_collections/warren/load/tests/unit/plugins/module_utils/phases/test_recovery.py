@@ -102,6 +102,20 @@ def test_a_worker_that_is_killed_and_replaced(look, cluster):
     assert measured["states"] == {"shutdown/failed": 4, "running/running": 4}
 
 
+def test_a_partly_restored_cluster_has_no_restore_time(look, cluster, monkeypatch):
+    monkeypatch.setattr(recovery, "STALL_TIMEOUT", 0.0)
+    look.hit("worker-1", time.time() - 60)
+    look.over(lost=["worker-1"], silent=False)
+    cluster.nodes[0].status = "down"
+    restored_service = cluster.services[min(cluster.services)]
+    for _each in range(2):
+        cluster.add_container(restored_service, 0.0, "running", "worker-2")
+    measured = look().measurements
+    assert (measured["touched"], measured["running"], measured["expected"]) == (2, 2, 4)
+    assert measured["settled"] is False
+    assert measured["restored_at"] is None
+
+
 def test_a_worker_that_comes_back(look, cluster):
     """Warren removes the records that it had, and gives it others: neither hides what its silence cost."""
     look.hit("worker-1", time.time() - 0.01)

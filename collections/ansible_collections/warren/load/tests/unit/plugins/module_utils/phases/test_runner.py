@@ -18,8 +18,10 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     Unreachable,
 )
 from ansible_collections.warren.load.plugins.module_utils.engine.recording import CUT_OFF
-from ansible_collections.warren.load.plugins.module_utils.phases import runner
+from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, runner
 from ansible_collections.warren.load.plugins.module_utils.phases.runner import error_message
+
+from .conftest import RUN_ID
 
 
 @pytest.mark.parametrize(
@@ -67,3 +69,43 @@ def test_a_module_returns_errors_as_plain_strings(monkeypatch, tmp_path):
     phase = AsyncMock(return_value={"errors": {CUT_OFF: 1}})
     runner.run_phase("latency", phase, dataclasses.make_dataclass("Options", []), {}, renews_claim=False)
     assert list(map(type, module.exit_json.call_args.kwargs["measurements"]["errors"])) == [str]
+
+
+@pytest.fixture
+def module_in_check_mode(monkeypatch, tmp_path):
+    params = dict.fromkeys(runner.RUN) | {"run_id": RUN_ID, "work_dir": str(tmp_path), "deadline": 60}
+    module = Mock(params=params, check_mode=True, exit_json=Mock(side_effect=SystemExit))
+    monkeypatch.setattr(runner, "_module", lambda _arguments: module)
+    monkeypatch.setattr(runner, "connect", AsyncMock(return_value=contextlib.nullcontext()))
+    return module
+
+
+@pytest.mark.parametrize(("services", "changed"), [(0, False), (2, True)])
+def test_the_cleanup_runs_in_check_mode_and_reports_what_it_would_change(module_in_check_mode, services, changed):
+    module_in_check_mode.params |= dataclasses.asdict(cleanup.Options(RUN_ID))
+    measurements = {"services_found": services, "writes": 0}
+    phase = AsyncMock(return_value=measurements)
+    with pytest.raises(SystemExit):
+        runner.run_phase(
+            "cleanup",
+            phase,
+            cleanup.Options,
+            {},
+            changing=("writes",),
+            would_change=("services_found",),
+            renews_claim=False,
+        )
+    result = module_in_check_mode.exit_json.call_args.kwargs
+    assert result["measurements"] == measurements
+    assert result["changed"] is changed
+    _cluster, options, _reporter = phase.await_args.args
+    assert options.check_mode
+
+
+def test_a_changing_phase_without_a_check_mode_is_skipped_in_check_mode(module_in_check_mode):
+    phase = AsyncMock()
+    options_class = dataclasses.make_dataclass("Options", ["run_id"])
+    with pytest.raises(SystemExit):
+        runner.run_phase("create", phase, options_class, {}, changing=("created",))
+    phase.assert_not_called()
+    assert module_in_check_mode.exit_json.call_args.kwargs["changed"] is True
