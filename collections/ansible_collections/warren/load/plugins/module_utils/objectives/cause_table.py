@@ -81,9 +81,9 @@ _TIMED_CALLS = ("calls", "reads", "creates", "cleanup")
 _DELAYED = (ev.has(MATTER_OF_DEGREE), ev.was_only_late, ev.time_was_spent_there)
 _RUNNING, _WAITING = (*_DELAYED, ev.in_state("running")), (*_DELAYED, ev.unless(ev.in_state("running")))
 _OWN_MEMORY = (ev.same_kind_of_node, ev.unless(ev.peak_was_mapped))
-_AS_SEEN = Bound("as many as showed the defect", ev.times_seen)
+_AS_SEEN = Bound("the number of containers that showed the defect", ev.times_seen)
 _GIVEN_UP = Bound(
-    "2 replacements for each of the load's containers that Warren stopped (3 if most replacements never started)",
+    "twice the number of containers that Warren stopped, or three times if most replacements never started",
     ev.replacements_after_outage,
 )
 
