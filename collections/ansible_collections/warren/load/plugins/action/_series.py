@@ -79,6 +79,33 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
 
     from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
+    from ansible_collections.warren.load.plugins.plugin_utils.series.sides import Context
+    from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class _Options:
+    """The task's options, parsed."""
+
+    kind: str
+    playbook: str
+    only_part: str
+    runs: int | None
+    threshold: float
+    programs: dict[str, request.Program]
+    checksums: dict[str, object]
+    """The checksums of each program, by the option that names it."""
+
+
+@dataclasses.dataclass(frozen=True)
+class _Setup:
+    """The settings that the programs run with, and the host of side-by-side rounds."""
+
+    public: Public
+    manager_limit: dict[str, int]
+    lookup_context: Context
+    limited_cluster: Settings
+    host: RoundHost
 
 
 class ActionModule(ControllerAction):
@@ -87,19 +114,7 @@ class ActionModule(ControllerAction):
     sentences = (ResultsError, ScenarioError)
 
     def act(self, options: dict[str, object], task_vars: dict[str, object]) -> dict[str, object]:
-        kind, extra_vars = str(options["kind"]), dict(load_extra_vars(self._loader))
-        if kind == "ab" and (
-            ignored_name := min(extra_vars.keys() & {"warren_load_binary", "warren_load_binary_sha256"}, default="")
-        ):
-            options_instead = all_of([ignored_name.replace("warren_load", side) for side in SIDES[kind]])
-            raise ResultsError(f"{ignored_name} has no effect here: give {options_instead} instead.")
-        only_part = parts.parse_name(options["part"]) if kind == "qualify" else ""
-        runs, threshold = request.parse_runs(options["runs"]), gate.parse_threshold(options["threshold"])
-        programs = {
-            side: request.Program(f"{side}_binary", text_at(options, f"{side}_binary"), options[f"{side}_sha256"])
-            for side in filter(None, SIDES[kind])
-        }
-        identity: dict[str, object] = {program.option: program.identity() for program in programs.values()}
+        given = _parse_options(options, dict(load_extra_vars(self._loader)))
         if options["check_only"]:
             return {"changed": False}
 
@@ -107,45 +122,29 @@ class ActionModule(ControllerAction):
         running = [*cluster["running"], *t.cast(list[RunningNode], options["running"])]
         if cluster["_network"]["kept"]:
             running.append({"node": "sandbox", "name": "sandbox", "pid": 0, "labels": {}})
-        request.check_cluster(kind, cluster, running)
+        request.check_cluster(given.kind, cluster, running)
         has_leftovers = {node.get("labels", {}).get("run") for node in running} == {"yes"}
-        if kind == "qualify":
-            return self._qualify(cluster, only_part, has_leftovers=has_leftovers, task_vars=task_vars)
-        playbook, variables = request.resolve_playbook(text_at(options, "playbook"), cluster)
-        identity |= inputs(kind, playbook, task_vars, self._templar, self._loader)
-        series = _series(kind, cluster, runs, identity)
-        if cluster["resume"]:
-            defaults = DEFAULTS if series.method == SIDE_BY_SIDE else {}
-            run_vars = {PREFIX + name: value for name, value in defaults.items()} | task_vars | variables
-            self._check_unchanged(series, identity, [planned_variables(playbook, run_vars)])
-        display = SeriesDisplay(kind)
-        scenario = text_at(variables, "warren_load_scenario_file")
-        public = public_variables(self._templar, self._loader, task_vars)
-        manager_limit = request.manager_count_override(
-            programs.values(), public.given("managers"), Path(cluster["programs_dir"]), cluster["fixed"]
-        )
-        variables |= manager_limit
-        lookup_context = (task_vars | manager_limit, self._templar, self._loader)
-        limited_cluster = cluster_lookup.derive(*lookup_context)
-        host = RoundHost(functools.partial(self._call, task_vars), limited_cluster, programs, lookup_context)
-        obstacles: list[method.Obstacle] = []
-        with reporting_damaged_results(series.folder):
-            needs_host = series.method == SIDE_BY_SIDE and has_pending_rounds(series, threshold)
-        if kind == "ab" and (needs_host or not cluster["resume"]):
-            obstacles = [
-                *method.load_obstacles(text_at(options, "playbook"), limited_cluster, public),
-                *host.obstacles(),
-            ]
-            _set_comparison_method(series, obstacles, "this machine" if cluster["local"] else cluster["generator"])
-            if not (obstacles or has_leftovers):
-                host.refuse_running_nodes()
-            if not (obstacles or cluster["resume"] or runs or method.given_sizes(public)):
-                series.sizes = list(SIZES)
+        if given.kind == "qualify":
+            return self._qualify(cluster, given.only_part, has_leftovers=has_leftovers, task_vars=task_vars)
+        return self._repeat_or_compare(cluster, given, has_leftovers=has_leftovers, task_vars=task_vars)
+
+    def _repeat_or_compare(
+        self, cluster: Settings, given: _Options, *, has_leftovers: bool, task_vars: dict[str, object]
+    ) -> dict[str, object]:
+        """Plan the series of repeat.yml or ab.yml, run it, and report on it."""
+        programs = given.programs
+        playbook, variables = request.resolve_playbook(given.playbook, cluster)
+        series = self._open_series(cluster, given, playbook, variables, task_vars)
+        display = SeriesDisplay(given.kind)
+        load = text_at(variables, "warren_load_scenario_file") or cluster["scenario_file"] or playbook
+        setup = self._derive_setup(cluster, programs, task_vars)
+        variables |= setup.manager_limit
+        obstacles = _choose_method(series, cluster, given, setup, has_leftovers=has_leftovers)
         # Side-by-side rounds reuse this playbook's connection, so they also work if it prompted for a password.
         children = self._children(cluster, task_vars) if series.method != SIDE_BY_SIDE or has_leftovers else None
-        for line in _plan(series, scenario or cluster["scenario_file"] or playbook, obstacles):
+        for line in _plan(series, load, obstacles):
             display.say(line)
-        if manager_limit:
+        if setup.manager_limit:
             display.say("both programs get 1 manager, because one of them is assumed not to run with more")
         if self._task.check_mode:
             return {"changed": False, "green": True}
@@ -154,17 +153,47 @@ class ActionModule(ControllerAction):
             if has_leftovers:
                 launcher.remove_left_nodes(programs["base"].variables() if programs else {})
             if series.method == SIDE_BY_SIDE:
-                with contextlib.closing(host):
-                    rounds = Rounds(host, programs, lookup_context)
-                    stop_reason = SideBySide(series, programs, rounds, display, threshold).run()
+                with contextlib.closing(setup.host):
+                    rounds = Rounds(setup.host, programs, setup.lookup_context)
+                    stop_reason = SideBySide(series, programs, rounds, display, given.threshold).run()
             else:
                 verify = _verifier(t.cast(Children, children), playbook, lambda _side: variables)
                 stop_reason = Driver(series, programs, launcher, display.say, verify=verify).run()
         with reporting_damaged_results(series.folder):
-            report = _build_report(series, threshold, stop_reason, programs.get("new"))
+            report = _build_report(series, given.threshold, stop_reason, programs.get("new"))
             show(printed_lines(report, display_path(series.folder / PAGE)))
             write_all(report, series.folder)
             return _publish(series, report)
+
+    def _open_series(
+        self,
+        cluster: Settings,
+        given: _Options,
+        playbook: str,
+        variables: dict[str, object],
+        task_vars: dict[str, object],
+    ) -> Series:
+        """Return a new series, or the one to resume. Raises ResultsError if the inputs of that one changed."""
+        identity = given.checksums | inputs(given.kind, playbook, task_vars, self._templar, self._loader)
+        series = _series(given.kind, cluster, given.runs, identity)
+        if cluster["resume"]:
+            defaults = DEFAULTS if series.method == SIDE_BY_SIDE else {}
+            run_vars = {PREFIX + name: value for name, value in defaults.items()} | task_vars | variables
+            self._check_unchanged(series, identity, [planned_variables(playbook, run_vars)])
+        return series
+
+    def _derive_setup(
+        self, cluster: Settings, programs: dict[str, request.Program], task_vars: dict[str, object]
+    ) -> _Setup:
+        """Derive the settings again, with no more managers than both programs can run."""
+        public = public_variables(self._templar, self._loader, task_vars)
+        manager_limit = request.manager_count_override(
+            programs.values(), public.given("managers"), Path(cluster["programs_dir"]), cluster["fixed"]
+        )
+        lookup_context = (task_vars | manager_limit, self._templar, self._loader)
+        limited_cluster = cluster_lookup.derive(*lookup_context)
+        host = RoundHost(functools.partial(self._call, task_vars), limited_cluster, programs, lookup_context)
+        return _Setup(public, manager_limit, lookup_context, limited_cluster, host)
 
     def _qualify(
         self, cluster: Settings, only_part: str, *, has_leftovers: bool, task_vars: dict[str, object]
@@ -249,6 +278,37 @@ class ActionModule(ControllerAction):
         return nested.run(action, task_vars | ({"ansible_python_interpreter": python} if python else {}))
 
 
+def _parse_options(options: dict[str, object], extra_vars: dict[str, object]) -> _Options:
+    """Parse the task's options, and find the programs. Raises ResultsError."""
+    kind = str(options["kind"])
+    if kind == "ab":
+        _refuse_single_binary(extra_vars)
+    only_part = parts.parse_name(options["part"]) if kind == "qualify" else ""
+    runs = request.parse_runs(options["runs"])
+    threshold = gate.parse_threshold(options["threshold"])
+    programs = {
+        side: request.Program(f"{side}_binary", text_at(options, f"{side}_binary"), options[f"{side}_sha256"])
+        for side in filter(None, SIDES[kind])
+    }
+    return _Options(
+        kind=kind,
+        playbook=text_at(options, "playbook"),
+        only_part=only_part,
+        runs=runs,
+        threshold=threshold,
+        programs=programs,
+        checksums={program.option: program.identity() for program in programs.values()},
+    )
+
+
+def _refuse_single_binary(extra_vars: dict[str, object]) -> None:
+    """Raise ResultsError if the user named one program for both sides of an A/B comparison."""
+    for name in ("warren_load_binary", "warren_load_binary_sha256"):
+        if name in extra_vars:
+            options_instead = all_of([name.replace("warren_load", side) for side in SIDES["ab"]])
+            raise ResultsError(f"{name} has no effect here: give {options_instead} instead.")
+
+
 def _series(kind: str, cluster: Settings, runs: int | None, identity: dict[str, object]) -> Series:
     """Return a new series, or the stored one that the user asked to resume."""
     home = Path(cluster["results_dir"])
@@ -258,6 +318,27 @@ def _series(kind: str, cluster: Settings, runs: int | None, identity: dict[str, 
     series.given_runs = runs or series.given_runs
     series.attempts = series.without_crashed_parts()
     return series
+
+
+def _choose_method(
+    series: Series, cluster: Settings, given: _Options, setup: _Setup, *, has_leftovers: bool
+) -> list[method.Obstacle]:
+    """Set the method and the large sizes of an A/B comparison. Return the obstacles to running it side by side."""
+    with reporting_damaged_results(series.folder):
+        needs_host = series.method == SIDE_BY_SIDE and has_pending_rounds(series, given.threshold)
+    if given.kind != "ab":
+        return []
+    if cluster["resume"] and not needs_host:
+        return []
+    obstacles = [*method.load_obstacles(given.playbook, setup.limited_cluster, setup.public), *setup.host.obstacles()]
+    _set_comparison_method(series, obstacles, "this machine" if cluster["local"] else cluster["generator"])
+    if obstacles:
+        return obstacles
+    if not has_leftovers:
+        setup.host.refuse_running_nodes()
+    if not (cluster["resume"] or given.runs or method.given_sizes(setup.public)):
+        series.sizes = list(SIZES)
+    return []
 
 
 def _set_comparison_method(series: Series, obstacles: list[method.Obstacle], host: str) -> None:
