@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.checks.events import r
 from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING_KNOWN, Secrets
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import conclude_with_reason
-from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import Conclusion, Judgement
 from ansible_collections.warren.load.plugins.module_utils.objectives.per_step import unused_id
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 from ansible_collections.warren.load.plugins.plugin_utils._common.shell import split_error
@@ -96,48 +96,18 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN, journal: 
 
     The run's ``journal`` provides the histories.
     """
-    run = dict(options["run"])
-    run["id"] = run_id(run)
-    started, finished = parse_timestamp(run.get("started")), parse_timestamp(run.get("finished"))
-    for name, value in (("started", started), ("finished", finished)):
-        run[name] = value.isoformat(timespec="seconds") if value else None
-    duration = (finished - started).total_seconds() if started and finished else None
-    run["duration"] = None if duration is None or duration < 0 else round(duration, 3)
-    services, replicas = run.get("services"), run.get("replicas")
-    if isinstance(services, int) and isinstance(replicas, int):
-        run.setdefault("containers", services * replicas)
-    run.setdefault("method", METHOD)
-    run["marks"] = list(options["marks"])
-    run["phases"] = list(options["phases"])
+    run, started, duration = _describe_run(options)
     measurements = dict(options["measurements"])
-    judge_result = options["judgement"] or {}
-    measurements["defects"] = known_defects = defects.observe(measurements, options["environment"], options["marks"])
-    if judgements := judge_result.get("judgements", []):
-        judgements = missing_verdicts.enforce(
-            t.cast("list[missing_verdicts.Owed]", rows_at(options["plan"], "owed")), judgements, measurements
-        )
-    defect_rows, used_ids = defects.judge(known_defects, texts_at(run, "fixed")), {row["id"] for row in judgements}
+    known_defects = defects.observe(measurements, options["environment"], options["marks"])
+    measurements["defects"] = known_defects
+    judgements = _judgements(options, measurements)
+    defect_rows = defects.judge(known_defects, texts_at(run, "fixed"))
+    used_ids = {row["id"] for row in judgements}
     for row in defect_rows:
         row["id"] = unused_id(row["id"], used_ids)
-    # An absent defect must not pass a run in which no objective passed.
-    any_passed = any(row["verdict"] == "pass" for row in judgements)
-    deciding_rows = [*judgements, *(row for row in defect_rows if any_passed or row["failing"])]
-    # If a phase timed out for lack of CPU, its objective is already marked invalid, so do not report an error too.
-    invalid_families = {causes.family(entry) for entry in judgements if entry["verdict"] == "invalid"}
-    starved_phases = cpu_shortage.shortages_by_phase(measurements)
-    failed_phases = [
-        str(phase.get("name"))
-        for phase in options["phases"]
-        if phase.get("status") == "failed"
-        and not (phase.get("name") in starved_phases and causes.phase_family(phase) in invalid_families)
-    ]
-    leading_objective = failed_starts.leading_objective(measurements)
-    judge_error = " ".join(str(judge_result.get("msg") or "").split())
-    judge_error = judge_error or ("" if failed_phases else "the run ended before its objectives could be judged")
-    conclusion, reason = conclude_with_reason(
-        deciding_rows, options["audit"], failed_phases, judge_error, leading_objective
-    )
-    histories_by_id = _histories([*judgements, *defect_rows], measurements, journal, options.get("_lives") or {})
+    conclusion, reason = _conclude(options, measurements, judgements, defect_rows)
+    objectives = [*judgements, *defect_rows]
+    histories_by_id = _histories(objectives, measurements, journal, options.get("_lives") or {})
     steps = anatomy(measurements, run, options["environment"])
     unmasked = {
         "schema": SCHEMA,
@@ -151,30 +121,95 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN, journal: 
         **({"anatomy": steps} if steps else {}),
         **({"histories": histories_by_id} if histories_by_id else {}),
         "findings": [],
-        "judgement": {**conclusion, "reason": reason, "objectives": [*judgements, *defect_rows]},
+        "judgement": {**conclusion, "reason": reason, "objectives": objectives},
         "files": list(options.get("files") or []),
     }
     secrets = _secrets_in(secrets, [unmasked, options["findings"]])
     document = t.cast("Results", plain(unmasked, secrets=secrets))
-    findings = [offered(finding, document["run"]).row() for finding in find(document)]
-    if duration is not None and duration < 0:
-        findings.insert(0, _clock_set_back(-duration))
-    known_sentences = {finding["sentence"] for finding in findings}
-    for text in options["findings"]:
-        note, command = split_error(plain(str(text), secrets=secrets).strip())
-        sentence = note.rstrip(".") + "."
-        if sentence not in known_sentences:
-            known_sentences.add(sentence)
-            if command:
-                findings.append(
-                    Finding("given", "note", sentence, advice="Run", command=command, offer=FROM_ERROR).row()
-                )
-            else:
-                findings.append({"id": "given", "severity": "note", "sentence": sentence, "because": ""})
+    findings = _findings(document, duration, options["findings"], secrets)
     document["findings"] = findings
     if reason := verdict_reason(document, problems(document, list(map(Finding.from_row, findings)))):
         document["judgement"].update({"reason": reason, "summary": f"{conclusion['verdict']}: {reason}"})
     return truncate_to_fit(document)
+
+
+def _describe_run(options: ReportOptions) -> tuple[dict[str, object], datetime.datetime | None, float | None]:
+    """Return the ``run`` section, the run's start, and its duration, which is negative if the clock was set back."""
+    run = dict(options["run"])
+    run["id"] = run_id(run)
+    started = parse_timestamp(run.get("started"))
+    finished = parse_timestamp(run.get("finished"))
+    run["started"] = started.isoformat(timespec="seconds") if started else None
+    run["finished"] = finished.isoformat(timespec="seconds") if finished else None
+    duration = (finished - started).total_seconds() if started and finished else None
+    run["duration"] = None if duration is None or duration < 0 else round(duration, 3)
+    services = run.get("services")
+    replicas = run.get("replicas")
+    if isinstance(services, int) and isinstance(replicas, int):
+        run.setdefault("containers", services * replicas)
+    run.setdefault("method", METHOD)
+    run["marks"] = list(options["marks"])
+    run["phases"] = list(options["phases"])
+    return run, started, duration
+
+
+def _judgements(options: ReportOptions, measurements: Measurements) -> list[Judgement]:
+    """Return the judged objectives, checked against the verdicts that the plan owes."""
+    judge_result = options["judgement"] or {}
+    judgements = judge_result.get("judgements", [])
+    if not judgements:
+        return judgements
+    owed = t.cast("list[missing_verdicts.Owed]", rows_at(options["plan"], "owed"))
+    return missing_verdicts.enforce(owed, judgements, measurements)
+
+
+def _conclude(
+    options: ReportOptions, measurements: Measurements, judgements: list[Judgement], defect_rows: list[Judgement]
+) -> tuple[Conclusion, str]:
+    """Return the run's verdict and the reason for it."""
+    # An absent defect must not pass a run in which no objective passed.
+    any_passed = any(row["verdict"] == "pass" for row in judgements)
+    deciding_defects = [row for row in defect_rows if any_passed or row["failing"]]
+    deciding_rows = [*judgements, *deciding_defects]
+    failed_phases = _failed_phases(options["phases"], measurements, judgements)
+    leading_objective = failed_starts.leading_objective(measurements)
+    judge_result = options["judgement"] or {}
+    judge_error = " ".join(str(judge_result.get("msg") or "").split())
+    if not (judge_error or failed_phases):
+        judge_error = "the run ended before its objectives could be judged"
+    return conclude_with_reason(deciding_rows, options["audit"], failed_phases, judge_error, leading_objective)
+
+
+def _failed_phases(phases: list[PhaseRow], measurements: Measurements, judgements: list[Judgement]) -> list[str]:
+    """Return the names of the phases whose failure is an error of the run."""
+    # If a phase timed out for lack of CPU, its objective is already marked invalid, so do not report an error too.
+    invalid_families = {causes.family(entry) for entry in judgements if entry["verdict"] == "invalid"}
+    starved_phases = cpu_shortage.shortages_by_phase(measurements)
+    return [
+        str(phase.get("name"))
+        for phase in phases
+        if phase.get("status") == "failed"
+        and not (phase.get("name") in starved_phases and causes.phase_family(phase) in invalid_families)
+    ]
+
+
+def _findings(document: Results, duration: float | None, notes: list[str], secrets: Secrets) -> list[FindingRow]:
+    """Return the findings of the rules, followed by those of the given ``notes`` that say something new."""
+    findings = [offered(finding, document["run"]).row() for finding in find(document)]
+    if duration is not None and duration < 0:
+        findings.insert(0, _clock_set_back(-duration))
+    known_sentences = {finding["sentence"] for finding in findings}
+    for text in notes:
+        note, command = split_error(plain(str(text), secrets=secrets).strip())
+        sentence = note.rstrip(".") + "."
+        if sentence in known_sentences:
+            continue
+        known_sentences.add(sentence)
+        if command:
+            findings.append(Finding("given", "note", sentence, advice="Run", command=command, offer=FROM_ERROR).row())
+        else:
+            findings.append({"id": "given", "severity": "note", "sentence": sentence, "because": ""})
+    return findings
 
 
 def _histories(
