@@ -86,6 +86,64 @@ MAX_ASYNC_TIMEOUT = 86400.0  # async timeout in seconds for a module whose deadl
 JOBS = "~/.ansible_async"  # where Ansible keeps the results of asynchronous modules
 
 
+class _Job:
+    """What the polls have shown of a running module. Times are those of ``time.monotonic()``."""
+
+    def __init__(self, results_file: str, limit: float, *, deadline_moves: bool) -> None:
+        self.results_file = results_file
+        self.started_at = time.monotonic()
+        self.answered_at = self.started_at
+        self.stopping_since: float | None = None
+        self.pid: int | None = None
+        self.text = ""
+        self._limit = limit
+        self._deadline_moves = deadline_moves
+        self._done: object = None
+        self._progressed_at = self.started_at
+        self._status_stamp: object = None
+        self._stamp_seen_at = self.started_at
+        self._gone_since: float | None = None
+
+    def record(self, poll: Poll, now: float) -> None:
+        """Take note of the host's answer."""
+        self.answered_at = now
+        text = masked(untrusted.sanitise_line(str(poll.status.get("text") or self.text)))
+        done = poll.status.get("done")
+        if self._deadline_moves and (text, done) != (self.text, self._done):
+            self._progressed_at = now
+        self.text = text
+        self._done = done
+        if isinstance(engine_pid := poll.status.get("pid"), int):
+            self.pid = engine_pid
+        if poll.alive is False:
+            self._gone_since = self._gone_since or now
+        else:
+            self._gone_since = None
+
+    def check_silence(self, poll: Poll, now: float) -> bool:
+        """Return True once for every SILENCE seconds in which the module writes no status."""
+        stamp = poll.status.get("updated")
+        is_silent = stamp == self._status_stamp and now - self._stamp_seen_at > SILENCE
+        if is_silent or stamp != self._status_stamp:
+            self._status_stamp = stamp
+            self._stamp_seen_at = now
+        return is_silent
+
+    def reason_to_give_up(self, poll: Poll, now: float) -> str | None:
+        """Return why no result can be expected any more, or None if it still can."""
+        if self._gone_since is not None and now - self._gone_since > RESULT_TIMEOUT:
+            return f"its process ({self.pid}) is gone and left no result"
+        if not poll.raw and not poll.status and now - self.started_at > START_TIMEOUT:
+            return (
+                f"it has reported nothing for {START_TIMEOUT:.0f} s, and {self.results_file} does not exist: "
+                "free up space on the host's disk, or set warren_load_state_dir to another folder"
+            )
+        if now - self._progressed_at > self._limit + GRACE:
+            since = "its last progress" if self._progressed_at > self.started_at else "its start"
+            return f"there is no result {self._limit + GRACE:.0f} s after {since}"
+        return None
+
+
 class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
     """Base class for action plugins that run a module and show its progress. A subclass sets ``phase``."""
 
@@ -199,67 +257,53 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
     ) -> dict[str, object]:
         """Poll until the module has a result, the host or the engine stops responding, or the time limit passes."""
         shell = self._connection._shell
-        started_at = progressed_at = answered_at = time.monotonic()
-        gone_since: float | None = None
-        stopping_since: float | None = None
-        status_stamp, stamp_seen_at = None, started_at
-        pid: int | None = None
+        job = _Job(results_file, limit, deadline_moves=self.deadline_moves)
         pause = FIRST_POLL
         is_local = getattr(self._connection, "transport", "") == "local"
-        text = ""
-        state: tuple[str, object] = (text, None)
         while True:
             time.sleep(pause)
             if os.getppid() != parent_pid:
                 raise Ended
-            pause = min(longest_pause(time.monotonic() - started_at, here=is_local), pause * 1.5)
-            poll = self._poll_once(poll_command(shell.quote, work_dir, results_file, pid))
+            pause = min(longest_pause(time.monotonic() - job.started_at, here=is_local), pause * 1.5)
+            poll = self._poll_once(poll_command(shell.quote, work_dir, results_file, job.pid))
             now = time.monotonic()
             if poll is None:
-                if now - answered_at > UNRESPONSIVE_TIMEOUT:
+                if now - job.answered_at > UNRESPONSIVE_TIMEOUT:
                     return self._failure(
                         f"the host has not answered for {UNRESPONSIVE_TIMEOUT:.0f} s",
                         "the load engine on that host stops by itself within 30 s",
                     )
                 continue
-            answered_at = now
-            text = masked(untrusted.sanitise_line(str(poll.status.get("text") or text)))
-            previous_state, state = state, (text, poll.status.get("done"))
-            if self.deadline_moves and state != previous_state:
-                progressed_at = now
-            if isinstance(engine_pid := poll.status.get("pid"), int):
-                pid = engine_pid
+            job.record(poll, now)
             if poll.result is not None:
-                progress.close(text)
+                progress.close(job.text)
                 return self._result(poll)
-            progress.update(text, poll.status)
+            progress.update(job.text, poll.status)
             self.polled(poll.status)
-            is_silent = poll.status.get("updated") == status_stamp and now - stamp_seen_at > SILENCE
-            if is_silent or poll.status.get("updated") != status_stamp:
-                status_stamp, stamp_seen_at = poll.status.get("updated"), now
-            if stopping_since is None and self.must_stop(is_silent=is_silent):
-                stopping_since = now
-                self._revoke_lease(work_dir)
-            if stopping_since is not None and now - stopping_since > STOP_TIMEOUT:
-                return self._failure(f"it has no result {STOP_TIMEOUT:.0f} s after it was told to stop")
-            capture = poll.status.get("capture")
-            if self.relays_captures and isinstance(capture, dict) and capture != self._arguments.get("capture"):
-                return {"changed": False, "job": results_file, "capture": capture}
-            ask_after = self._arguments.get("ask_after")
-            if ask_after and poll.status.get("done") == 0 and now - started_at >= float(ask_after):
-                return {"changed": False, "job": results_file}
-            gone_since = (gone_since or now) if poll.alive is False else None
-            if gone_since is not None and now - gone_since > RESULT_TIMEOUT:
-                return self._failure(f"its process ({pid}) is gone and left no result")
-            if not poll.raw and not poll.status and now - started_at > START_TIMEOUT:
-                return self._failure(
-                    f"it has reported nothing for {START_TIMEOUT:.0f} s, and {results_file} does not exist: "
-                    "free up space on "
-                    "the host's disk, or set warren_load_state_dir to another folder"
-                )
-            if now - progressed_at > limit + GRACE:
-                since = "its last progress" if progressed_at > started_at else "its start"
-                return self._failure(f"there is no result {limit + GRACE:.0f} s after {since}")
+            self._stop_if_needed(work_dir, job, poll, now)
+            if result := self._early_result(job, poll, now):
+                return result
+
+    def _stop_if_needed(self, work_dir: str, job: _Job, poll: Poll, now: float) -> None:
+        """Tell the module to stop, once, if ``must_stop()`` says so."""
+        is_silent = job.check_silence(poll, now)
+        if job.stopping_since is None and self.must_stop(is_silent=is_silent):
+            job.stopping_since = now
+            self._revoke_lease(work_dir)
+
+    def _early_result(self, job: _Job, poll: Poll, now: float) -> dict[str, object] | None:
+        """Return the task's result if it must end before its module has one, or None to keep waiting."""
+        if job.stopping_since is not None and now - job.stopping_since > STOP_TIMEOUT:
+            return self._failure(f"it has no result {STOP_TIMEOUT:.0f} s after it was told to stop")
+        capture = poll.status.get("capture")
+        if self.relays_captures and isinstance(capture, dict) and capture != self._arguments.get("capture"):
+            return {"changed": False, "job": job.results_file, "capture": capture}
+        ask_after = self._arguments.get("ask_after")
+        if ask_after and poll.status.get("done") == 0 and now - job.started_at >= float(ask_after):
+            return {"changed": False, "job": job.results_file}
+        if reason := job.reason_to_give_up(poll, now):
+            return self._failure(reason)
+        return None
 
     def _revoke_lease(self, work_dir: str) -> None:
         """Tell the load engine to stop, by replacing its lease file with a dangling symlink, as lock.py does.
