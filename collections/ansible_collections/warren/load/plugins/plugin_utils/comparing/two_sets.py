@@ -58,6 +58,9 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
     from pathlib import Path
 
+    from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
+
+    from .defects import DefectChange
     from .sets import RunSet
 
 CHANGES = "warren.load.changes"
@@ -81,6 +84,35 @@ PAIRED = (
 )
 LARGE = "For these, the tolerance is {} %, for writes {} %, and for tails {} %."
 NO_GAIN = "No function uses more CPU or allocates more than chance explains."
+
+
+@dataclasses.dataclass
+class _Content:
+    """The notes, the data for summary.json and the sections of a report, in the order in which they are added."""
+
+    notes: list[str]
+    data: dict[str, object]
+    sections: list[Section] = dataclasses.field(default_factory=list)
+
+    def add_changes(self, changes: Sequence[Change], threshold: float) -> None:
+        shown = [change for change in changes if _deserves_row(change, changes)]
+        hidden = [change for change in changes if change not in shown]
+        noisy = [change.measure.label for change in hidden if change.verdict == UNKNOWN and not change.measure.part_of]
+        if noisy:
+            self.notes.append(f"Not decided: {truncate_list(noisy, 6)}.")
+        if changes:
+            self.sections.append(_measurements(shown, hidden, threshold))
+        self.data["changes"] = list(map(_data, changes))
+
+    def add_functions(self, gains: Gains, *, has_sizes: bool) -> None:
+        self.sections += _functions(gains, " in the small rounds" if has_sizes else "")
+        self.data |= _function_data(gains.gains, gains.savings)
+        self.notes += gains.notes
+
+    def add_sizes(self, sizes: Sequence[SizeOutcome], threshold: float) -> None:
+        if sizes:
+            self.sections.append(_sizes(sizes, threshold))
+            self.data["sizes"] = list(map(_size_data, sizes))
 
 
 def report(
@@ -107,81 +139,122 @@ def report(
     ``new_program`` has the variables that name the new build, if this playbook started its runs.
     """
     documents = [*base.documents, *new.documents]
-    differences = condition_differences(documents)
     sides = {"base": base, "new": new}
-    differences += [
-        f"The {side} runs tested several programs." for side, runs in sides.items() if len(describe_programs(runs)) > 1
-    ]
-    fatal_differences: list[str] = []
-    if differences and not (same_settings or error):
-        error, fatal_differences = UNLIKE, differences
+    differences = _differences(documents, sides)
+    are_unlike = bool(differences) and not (same_settings or error)
+    if are_unlike:
+        error = UNLIKE
     # The runs of a round have the same settings, so it does not matter if those of the rounds differ.
-    error = error or (changed_settings_error(documents) if same_settings and not paired_values(base, new) else "")
+    if same_settings and not (error or paired_values(base, new)):
+        error = changed_settings_error(documents)
     gate = _with_sizes(decide(base, new, threshold, error), sizes)
     paired = any(change.paired for change in gate.changes)
-    searches = [tree_at(document["measurements"], "capacity") for document in documents]
-    caveats = [] if same_settings or paired or _overlap_in_time(base, new) else [APART]
-    caveats += hollow_worker_notes(documents)
-    if any(search.get("holds") and not search.get("fails_at") for search in searches):
-        caveats.append(AT_LEAST)
-    notes = [f"The programs ran {method}."] if method else []
-    if paired:
-        notes.append(PAIRED)
-    notes += [*differences, *remarks(sides), *caveats]
-    shown = [change for change in gate.changes if _deserves_row(change, gate.changes)]
-    hidden = [change for change in gate.changes if change not in shown]
-    if noisy := [change.measure.label for change in hidden if change.verdict == UNKNOWN and not change.measure.part_of]:
-        notes.append(f"Not decided: {truncate_list(noisy, 6)}.")
-    sections = [_measurements(shown, hidden, threshold)] if gate.changes else []
-    data = {"threshold": threshold, "differences": differences, "changes": list(map(_data, gate.changes))}
-    data |= {"method": method} if method else {}
+    caveats = _caveats(base, new, ran_together=same_settings or paired)
+
+    notes = [*_method_notes(method, paired=paired), *differences, *remarks(sides), *caveats]
+    content = _Content(notes, {"threshold": threshold, "differences": differences})
+    content.add_changes(gate.changes, threshold)
+    if method:
+        content.data["method"] = method
     gains = None
     if any(document["run"].get("profiling") for document in documents):
         gains = _profile_changes(base, new, gate.changes, traces)
-        sections += _functions(gains, " in the small rounds" if sizes else "")
-        data |= _function_data(gains.gains, gains.savings)
-        notes += gains.notes
+        content.add_functions(gains, has_sizes=bool(sizes))
     elif gate.verdict == FASTER:
-        notes.append("To see which functions cost less, run both programs with -e profile=true.")
-    if sizes:
-        sections.append(_sizes(sizes, threshold))
-        data["sizes"] = list(map(_size_data, sizes))
-    defects = defect_report.most_telling([*gate.defects, *(change for size in sizes for change in size.rounds.defects)])
-    data["defects"] = list(map(defect_report.data, defects))
-    if fatal_differences:
-        story = Story(UNLIKE, [Block("error", UNLIKE, evidence=fatal_differences, effects=[ALIKE])])
+        content.notes.append("To see which functions cost less, run both programs with -e profile=true.")
+    content.add_sizes(sizes, threshold)
+    defects = _defects(gate, sizes)
+    content.data["defects"] = list(map(defect_report.data, defects))
+
+    if are_unlike:
+        story = Story(UNLIKE, [Block("error", UNLIKE, evidence=differences, effects=[ALIKE])])
     else:
         story = tell(gate, sides, sizes, gains, defects, error=error, series=series)
         story.caveats += [*differences, *caveats]
-    if gate.verdict == FASTER:
-        offer = Note(f"  {qualify_command(new.documents[0]['run'], new_program or {})}")
-        story.sections = [
-            *story.sections,
-            Section("qualify", "Doing less is faster too. To rule that out", notes=[offer]),
-        ]
-    if gate.green and any("hollow" in (document["run"].get("marks") or ()) for document in documents):
-        story.postscript = HOLLOW
-    state: CaseState = "passed" if gate.green else "error" if gate.verdict == ERROR else "failure"
-    cases = [_case(change, story.problems) for change in gate.changes]
-    cases += [*map(defect_report.case, defects), *map(_size_case, sizes)]
-    cases.append(Case(GATE, "The new program passes", state, kind=gate.verdict, output=story.sentence))
+    _add_limits_of_pass(story, gate, base, new, new_program)
     return build_set_report(
         "Warren A/B Comparison",
         (gate.verdict, gate.green),
         story,
         sides,
-        sections,
-        notes=notes,
-        cases=cases,
-        data=data,
+        content.sections,
+        notes=content.notes,
+        cases=_cases(gate, story, defects, sizes),
+        data=content.data,
         pages=gains.pages if gains else {},
         headline=gate.headline,
-        large=[
-            pair
-            for size in sizes
-            for pair in (("base", size.rounds.base), ("base", size.rounds.control), ("new", size.rounds.new))
-        ],
+        large=_large_runs(sizes),
     )
+
+
+def _differences(documents: Sequence[Results], sides: Mapping[str, RunSet]) -> list[str]:
+    """Return a sentence for each way in which the runs were not alike."""
+    differences = condition_differences(documents)
+    for side, runs in sides.items():
+        if len(describe_programs(runs)) > 1:
+            differences.append(f"The {side} runs tested several programs.")
+    return differences
+
+
+def _caveats(base: RunSet, new: RunSet, *, ran_together: bool) -> list[str]:
+    """Return a sentence for each circumstance that weakens the comparison."""
+    documents = [*base.documents, *new.documents]
+    searches = [tree_at(document["measurements"], "capacity") for document in documents]
+    caveats = [] if ran_together or _overlap_in_time(base, new) else [APART]
+    caveats += hollow_worker_notes(documents)
+    if any(search.get("holds") and not search.get("fails_at") for search in searches):
+        caveats.append(AT_LEAST)
+    return caveats
+
+
+def _method_notes(method: str, *, paired: bool) -> Iterator[str]:
+    if method:
+        yield f"The programs ran {method}."
+    if paired:
+        yield PAIRED
+
+
+def _defects(gate: Gate, sizes: Sequence[SizeOutcome]) -> list[DefectChange]:
+    """Return the most telling changes in known defects, from the rounds of all sizes."""
+    in_large_rounds = [change for size in sizes for change in size.rounds.defects]
+    return defect_report.most_telling([*gate.defects, *in_large_rounds])
+
+
+def _add_limits_of_pass(
+    story: Story, gate: Gate, base: RunSet, new: RunSet, new_program: Mapping[str, object] | None
+) -> None:
+    """Say what a passing comparison leaves open: a faster program may do less, and hollow workers run no code."""
+    if gate.verdict == FASTER:
+        offer = Note(f"  {qualify_command(new.documents[0]['run'], new_program or {})}")
+        section = Section("qualify", "Doing less is faster too. To rule that out", notes=[offer])
+        story.sections = [*story.sections, section]
+    documents = [*base.documents, *new.documents]
+    if gate.green and any("hollow" in (document["run"].get("marks") or ()) for document in documents):
+        story.postscript = HOLLOW
+
+
+def _cases(gate: Gate, story: Story, defects: Sequence[DefectChange], sizes: Sequence[SizeOutcome]) -> list[Case]:
+    """Return a JUnit case for each change, defect and size, and one for the verdict."""
+    state: CaseState
+    if gate.green:
+        state = "passed"
+    elif gate.verdict == ERROR:
+        state = "error"
+    else:
+        state = "failure"
+    cases = [_case(change, story.problems) for change in gate.changes]
+    cases += map(defect_report.case, defects)
+    cases += map(_size_case, sizes)
+    cases.append(Case(GATE, "The new program passes", state, kind=gate.verdict, output=story.sentence))
+    return cases
+
+
+def _large_runs(sizes: Sequence[SizeOutcome]) -> list[tuple[str, RunSet]]:
+    """Return the runs of the large rounds, with their sides."""
+    runs = []
+    for size in sizes:
+        runs += [("base", size.rounds.base), ("base", size.rounds.control), ("new", size.rounds.new)]
+    return runs
 
 
 def _with_sizes(gate: Gate, sizes: Sequence[SizeOutcome]) -> Gate:
