@@ -184,34 +184,48 @@ def failed_or_slow_rpcs(evidence: Evidence) -> Iterator[Finding]:
     timed = evidence.timed_methods()
     overloaded = evidence.get("capacity") or evidence.get("faults.faults")  # overload and faults make calls slow
     for row in evidence.table("rpcs.rows"):
-        method, from_generator = text_at(row, "method"), row["caller"] == GENERATOR
-        caller = "" if from_generator else f" from {row['caller']}"
-        calls = pluralize(count_at(row, "calls") or 0, "call") + caller
+        method = text_at(row, "method")
+        from_generator = row["caller"] == GENERATOR
+        calls = _describe_calls(row, count_at(row, "calls") or 0, "call")
         unreported = from_generator and row["failed"] and not overloaded and method not in (*timed, "CreateService")
         if row["refused"] or unreported:
-            errors = format_counts(
-                {text.removeprefix(f"{method}: "): n for text, n in counts_at(row, "errors").items()}
-            )
-            sentence = f"{method} failed in {row['failed']} of {calls}{errors}"
-            families = ("refusals", "cleanup", "leaks") if method == "DeleteService" else ("refusals",)
-            yield Finding(
-                f"rpc-refused-{method}",
-                "problem" if row["refused"] else "note",
-                sentence,
-                "",
-                families,
-                CAUSE,
-                "calls-refused",
-            )
-        covered = (
-            method in timed if from_generator else method == "Heartbeat" and evidence.count("hollow.missed_deadlines")
-        )
-        if not (covered or row["caller"] == CHECKS) and (
-            latency_text := _describe_slow_latency(row, tail=not overloaded)
-        ):
-            answered = pluralize((count_at(row, "calls") or 0) - (count_at(row, "failed") or 0), "answered call")
-            sentence = f"{method} took {latency_text} of {answered + caller if row['failed'] else calls}"
-            yield Finding(f"rpc-slow-{method}", "warning", sentence, families=("calls", "containers"))
+            yield _failed_rpc(row, method, calls)
+        if _is_latency_covered(evidence, row, method, timed):
+            continue
+        if latency_text := _describe_slow_latency(row, tail=not overloaded):
+            yield _slow_rpc(row, method, calls, latency_text)
+
+
+def _describe_calls(row: Measurements, count: int, noun: str) -> str:
+    """Format a number of calls, with their caller unless that is the load generator."""
+    calls = pluralize(count, noun)
+    return calls if row["caller"] == GENERATOR else f"{calls} from {row['caller']}"
+
+
+def _failed_rpc(row: Measurements, method: str, calls: str) -> Finding:
+    errors = format_counts({text.removeprefix(f"{method}: "): n for text, n in counts_at(row, "errors").items()})
+    sentence = f"{method} failed in {row['failed']} of {calls}{errors}"
+    families = ("refusals", "cleanup", "leaks") if method == "DeleteService" else ("refusals",)
+    return Finding(
+        f"rpc-refused-{method}", "problem" if row["refused"] else "note", sentence, "", families, CAUSE, "calls-refused"
+    )
+
+
+def _is_latency_covered(evidence: Evidence, row: Measurements, method: str, timed: set[str]) -> bool:
+    """Return whether an RPC's latency needs no finding: an objective covers it, or the calls were only checks."""
+    if row["caller"] == GENERATOR:
+        return method in timed
+    if method == "Heartbeat" and evidence.count("hollow.missed_deadlines"):
+        return True
+    return row["caller"] == CHECKS
+
+
+def _slow_rpc(row: Measurements, method: str, calls: str, latency_text: str) -> Finding:
+    answered = (count_at(row, "calls") or 0) - (count_at(row, "failed") or 0)
+    if row["failed"]:
+        calls = _describe_calls(row, answered, "answered call")
+    sentence = f"{method} took {latency_text} of {calls}"
+    return Finding(f"rpc-slow-{method}", "warning", sentence, families=("calls", "containers"))
 
 
 def _describe_slow_latency(row: Measurements, *, tail: bool) -> str:
