@@ -267,51 +267,88 @@ def objective_case(judgement: Judgement, problem: Problem | None = None) -> Case
     """Return the JUnit test case of a judged objective. Its name omits values, so it is stable across runs."""
     verdict = judgement["verdict"]
     state = _STATE_OF_VERDICT.get(verdict, "error")
-    value, unit, limit = judgement.get("value"), str(judgement.get("unit", "")), judgement.get("limit")
-    value_text = str(judgement.get("shown") or "") or (
-        quantity(value, unit) if isinstance(value, (int, float)) else "not measured"
-    )
-    limit_text = _limit_text(judgement)
-    note = str(judgement.get("note") or "")
-    message = f"{judgement.get('statistic')} {value_text}, limit {limit_text}" if limit is not None else value_text
-    if state != "passed":
-        message = f"{verdict}: {note}" if note else f"{message}, level {judgement.get('level')}"
-    lines = [f"value      {value_text}"]
-    if judgement.get("by"):
-        lines.append(f"decided by {judgement['by']}")
-    if judgement.get("low") is not None or judgement.get("high") is not None:
-        ends = [
-            number(end) if isinstance(end, (int, float)) else "?"
-            for end in (judgement.get("low"), judgement.get("high"))
-        ]
-        lines.append(f"interval   {ends[0]} to {ends[1]} {unit} (95 %)")
-    if judgement.get("n") is not None:
-        lines.append(f"samples    {judgement['n']}")
-    lines += [f"{level:<11}{number(bound)} {unit}" for level, bound in (judgement.get("limits") or {}).items()]
-    lines.append(f"level      {judgement.get('level') or 'none'}")
-    lines += [f"verdict    {verdict}", f"source     {judgement.get('source')}"]
-    if judgement.get("marks"):
-        lines.append(f"marks      {', '.join(judgement['marks'])}")
+    value_text = _value_text(judgement)
+    message = _objective_message(judgement, value_text)
+    lines = [*_value_lines(judgement, value_text), *_verdict_lines(judgement)]
     if problem and state in RED:
-        message = problem.title if problem.objectives[0] == judgement["id"] else f"{miss_text(judgement)}."
-        if state != "failure":
-            message = f"{verdict}: {message} {sentence(note, capital=True)}"
+        message = _problem_message(judgement, problem, state)
         lines = [render_lines(list(problem_lines(problem))), "", *lines]
     lines += [f"- {advice}" for advice in judgement.get("advice") or [] if not (problem and advice == problem.advice)]
-    text = "\n".join(lines)
-    return Case(
+    case = Case(
         classname=OBJECTIVES,
         name=f"{judgement.get('id')}: {judgement.get('junit_name') or judgement.get('sentence')}",
         state=state,
         kind="objective" if state == "failure" else verdict,
-        message="" if state == "passed" else message,
-        text="" if state == "passed" else text,
-        output=text if state == "passed" else "",
-        properties={
-            key: "" if judgement.get(key) is None else str(judgement.get(key))
-            for key in ("level", "verdict", "value", "unit", "limit", "statistic")
-        },
+        properties=_objective_properties(judgement),
     )
+    text = "\n".join(lines)
+    if state == "passed":
+        return dataclasses.replace(case, output=text)
+    return dataclasses.replace(case, message=message, text=text)
+
+
+def _value_text(judgement: Judgement) -> str:
+    if shown := judgement.get("shown"):
+        return str(shown)
+    value = judgement.get("value")
+    if isinstance(value, (int, float)):
+        return quantity(value, str(judgement.get("unit", "")))
+    return "not measured"
+
+
+def _objective_message(judgement: Judgement, value_text: str) -> str:
+    """Return the message of an objective that did not pass: its note, or else its value, limit and level."""
+    limit_text = _limit_text(judgement)
+    if note := judgement.get("note"):
+        return f"{judgement['verdict']}: {note}"
+    if judgement.get("limit") is None:
+        return f"{value_text}, level {judgement.get('level')}"
+    return f"{judgement.get('statistic')} {value_text}, limit {limit_text}, level {judgement.get('level')}"
+
+
+def _problem_message(judgement: Judgement, problem: Problem, state: CaseState) -> str:
+    """Return the message of an objective that ``problem`` explains. Only its first objective gets its title."""
+    message = problem.title if problem.objectives[0] == judgement["id"] else f"{miss_text(judgement)}."
+    if state == "failure":
+        return message
+    note = str(judgement.get("note") or "")
+    return f"{judgement['verdict']}: {message} {sentence(note, capital=True)}"
+
+
+def _value_lines(judgement: Judgement, value_text: str) -> t.Iterator[str]:
+    """Yield the lines that say what was measured, and how precisely."""
+    yield f"value      {value_text}"
+    if judgement.get("by"):
+        yield f"decided by {judgement['by']}"
+    low = judgement.get("low")
+    high = judgement.get("high")
+    if low is not None or high is not None:
+        yield f"interval   {_bound_text(low)} to {_bound_text(high)} {judgement.get('unit', '')} (95 %)"
+    if judgement.get("n") is not None:
+        yield f"samples    {judgement['n']}"
+
+
+def _bound_text(bound: object) -> str:
+    return number(bound) if isinstance(bound, (int, float)) else "?"
+
+
+def _verdict_lines(judgement: Judgement) -> t.Iterator[str]:
+    """Yield the lines that give the limits, and how the value was judged against them."""
+    limits = judgement.get("limits") or {}
+    for level, bound in limits.items():
+        yield f"{level:<11}{number(bound)} {judgement.get('unit', '')}"
+    yield f"level      {judgement.get('level') or 'none'}"
+    yield f"verdict    {judgement['verdict']}"
+    yield f"source     {judgement.get('source')}"
+    if judgement.get("marks"):
+        yield f"marks      {', '.join(judgement['marks'])}"
+
+
+def _objective_properties(judgement: Judgement) -> dict[str, str]:
+    return {
+        key: "" if judgement.get(key) is None else str(judgement.get(key))
+        for key in ("level", "verdict", "value", "unit", "limit", "statistic")
+    }
 
 
 def foreign_cases(content: bytes) -> list[Case]:
