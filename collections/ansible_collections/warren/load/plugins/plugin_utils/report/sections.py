@@ -42,7 +42,9 @@ from . import known_defects, nodes
 from .wording import audit_text, build_text, objective_caveats, seconds_text
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Callable, Iterator, Sequence
+
+    from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 
 # The metrics that are shown for a built-in step. A custom step shows all of its metrics.
 STEP_FIGURES = ("created", "running", "deleted", "duration")
@@ -143,7 +145,8 @@ def _configuration(document: Results) -> Iterator[Entry]:
 
 
 def _results(document: Results) -> Iterator[Entry]:
-    run, measured = document["run"], document["measurements"]
+    run = document["run"]
+    measured = document["measurements"]
     yield "Results"
     duration = "unknown" if run.get("duration") is None else f"{run['duration']:.0f}s"
     yield main_fact("Total Duration", duration)
@@ -151,73 +154,134 @@ def _results(document: Results) -> Iterator[Entry]:
         yield main_fact("Load", "never started")
     yield main_fact("Service Creation Rate", _creation_rate(measured))
     yield from _failed_creations(measured)
-    if probes := tree_at(measured, "latency.probes") or tree_at(measured, "await.probes"):
-        text = f"{probes['sent']}, {probes['failed']} failed, {probes['unplaced']} never placed"
-        period = value_at(probes, "scheduler_period")
-        yield fact("Probe Services", text + (f", scheduler period {number(period)}s" if period else ""))
+    probes = tree_at(measured, "latency.probes") or tree_at(measured, "await.probes")
+    if probes:
+        yield _probe_services(probes)
     kind = "response_time" if value_at(measured, "create.rate_planned") else "service_time"
     yield from percentiles("Create Latency", lookup(measured, f"create.{kind}"), "p50 p95 p99 max")
-    expected, running = count_at(measured, "await.expected"), count_at(measured, "await.running")
-    if expected is not None and running is not None:
-        first_sent, last_running = value_at(measured, "create.first_sent"), value_at(measured, "await.last_running")
-        if running < expected:  # some containers never started, so report how long the run waited for them
-            waited = value_at(measured, "await.duration")
-            text = f" in the end, after {number(waited)}s of waiting" if waited else ""
-        else:
-            text = f" after {number(last_running - first_sent)}s" if first_sent and last_running else ""
-        yield fact("Containers Running", f"{running} of {expected}{text}")
+    yield from _containers_running(measured)
     if probes and not is_scheduler_test(run.get("phases") or []):
         yield from percentiles("Scheduling Latency", lookup(measured, "await.overall_scheduling_latency"))
-        if (placement_rate := value_at(measured, "await.scheduler.rate")) and (
-            took := read(measured, "await.scheduler.duration")
-        ):
-            yield fact("Burst Placed", f"{number(placement_rate / 60)} containers/s, in {took}s from the first create")
+        yield from _burst_placed(measured)
     else:
         yield from percentiles("Scheduling Latency", lookup(measured, "await.scheduling_latency"))
+    yield from _create_to_running(measured)
+    yield from _start_time_breakdown(document)
+    yield from _polling(document)
+    yield from _latency(measured)
+    yield from _measured_calls(measured)
+    yield from _cost_per_call(measured)
+    yield from _warm_up(measured)
+    yield fact("Generator", audit_text(document))
+    yield from _cleanup(measured)
+
+
+def _probe_services(probes: Measurements) -> Fact:
+    text = f"{probes['sent']}, {probes['failed']} failed, {probes['unplaced']} never placed"
+    if period := value_at(probes, "scheduler_period"):
+        text += f", scheduler period {number(period)}s"
+    return fact("Probe Services", text)
+
+
+def _containers_running(measured: Measurements) -> Iterator[Entry]:
+    expected = count_at(measured, "await.expected")
+    running = count_at(measured, "await.running")
+    if expected is None or running is None:
+        return
+    first_sent = value_at(measured, "create.first_sent")
+    last_running = value_at(measured, "await.last_running")
+    text = f"{running} of {expected}"
+    if running < expected:  # some containers never started, so report how long the run waited for them
+        if waited := value_at(measured, "await.duration"):
+            text += f" in the end, after {number(waited)}s of waiting"
+    elif first_sent and last_running:
+        text += f" after {number(last_running - first_sent)}s"
+    yield fact("Containers Running", text)
+
+
+def _burst_placed(measured: Measurements) -> Iterator[Entry]:
+    placement_rate = value_at(measured, "await.scheduler.rate")
+    if not placement_rate:
+        return
+    if took := read(measured, "await.scheduler.duration"):
+        yield fact("Burst Placed", f"{number(placement_rate / 60)} containers/s, in {took}s from the first create")
+
+
+def _create_to_running(measured: Measurements) -> Iterator[Entry]:
+    """Yield the percentiles of the containers' start times, with the resolution of the polls in the title."""
+    title = "Create to Running"
     resolution = value_at(measured, "await.create_to_running_resolution")
-    title = "Create to Running" + (f", to within {number(resolution)}s" if resolution is not None else "")
+    if resolution is not None:
+        title += f", to within {number(resolution)}s"
     worst_resolution = value_at(measured, "await.create_to_running_resolution_max")
     if resolution and worst_resolution and worst_resolution > 1.5 * resolution:
         title += f" (some {number(worst_resolution)}s)"
     yield from percentiles(title, lookup(measured, "await.create_to_running"))
-    yield from _start_time_breakdown(document)
-    polls, share = count_at(measured, "await.polls"), value_at(measured, "await.poll_share")
-    if polls is not None and share is not None:
-        text = f"{polls} polls" if polls != 1 else "1 poll"
-        text += f", {number(share)}% of the time" if polls > 1 else ""
-        cost = value_at(measured, "await.poll_cpu_estimate") if "simulator" not in (run.get("marks") or []) else None
-        if cost is not None:  # the CPU cost is only a rough estimate, so show one significant digit
-            text += f", about {float(format(1e3 * cost, '.1g')):g}ms CPU of the managers"
-        if early_polls := count_at(measured, "create.polls"):
-            text += f"; {early_polls} more while services were created"
-        yield fact("Polling", text)
-    yield from _latency(measured)
+
+
+def _polling(document: Results) -> Iterator[Entry]:
+    """Yield how often the run polled for running containers, and what that cost."""
+    measured = document["measurements"]
+    polls = count_at(measured, "await.polls")
+    share = value_at(measured, "await.poll_share")
+    if polls is None or share is None:
+        return
+    text = f"{polls} polls" if polls != 1 else "1 poll"
+    if polls > 1:
+        text += f", {number(share)}% of the time"
+    marks = document["run"].get("marks") or []
+    cpu_seconds = None if "simulator" in marks else value_at(measured, "await.poll_cpu_estimate")
+    if cpu_seconds is not None:  # the CPU cost is only a rough estimate, so show one significant digit
+        text += f", about {float(format(1e3 * cpu_seconds, '.1g')):g}ms CPU of the managers"
+    if early_polls := count_at(measured, "create.polls"):
+        text += f"; {early_polls} more while services were created"
+    yield fact("Polling", text)
+
+
+def _measured_calls(measured: Measurements) -> Iterator[Entry]:
+    """Yield how many calls the latency step timed, how they were sent, and how many failed."""
     calls = count_at(measured, "latency.calls")
-    if calls is not None:
-        planned, at_a_time = value_at(measured, "latency.rate_planned"), count_at(measured, "latency.concurrency")
-        rate_phrase = rate_text(lookup(measured, "latency.arrivals"), planned) if planned else ""
-        text = f"{calls} {rate_phrase}" if planned else f"{calls}, {at_a_time} at a time"
-        text += f", {count_at(measured, 'latency.error_count') or 0} errors"
-        if unsent := count_at(measured, "latency.unsent"):
-            text += f", {unsent} unsent"
-        tail = tail_of(lookup(measured, "latency.send_lag"))
-        lag = value_at(measured, f"latency.send_lag.{tail}")
-        yield fact("Measured Calls", text + (f", send lag {tail} {number(lag)}ms" if lag is not None else ""))
-    yield from _cost_per_call(measured)
-    if warm_up_calls := count_at(measured, "latency.warm_up.calls"):
+    if calls is None:
+        return
+    planned = value_at(measured, "latency.rate_planned")
+    at_a_time = count_at(measured, "latency.concurrency")
+    if planned:
+        text = f"{calls} {rate_text(lookup(measured, 'latency.arrivals'), planned)}"
+    else:
+        text = f"{calls}, {at_a_time} at a time"
+    text += f", {count_at(measured, 'latency.error_count') or 0} errors"
+    if unsent := count_at(measured, "latency.unsent"):
+        text += f", {unsent} unsent"
+    tail = tail_of(lookup(measured, "latency.send_lag"))
+    lag = value_at(measured, f"latency.send_lag.{tail}")
+    if lag is not None:
+        text += f", send lag {tail} {number(lag)}ms"
+    yield fact("Measured Calls", text)
+
+
+def _warm_up(measured: Measurements) -> Iterator[Entry]:
+    if calls := count_at(measured, "latency.warm_up.calls"):
         seconds = value_at(measured, "latency.warm_up.seconds") or 0.0
-        yield fact("Warm-Up", f"{warm_up_calls} calls in {number(seconds)}s, not counted")
-    yield fact("Generator", audit_text(document))
+        yield fact("Warm-Up", f"{calls} calls in {number(seconds)}s, not counted")
+
+
+def _cleanup(measured: Measurements) -> Iterator[Entry]:
+    """Yield what became of the containers' records, and how long the cleanup took."""
     purged = count_at(measured, "cleanup.containers_purged")
-    if purged is not None:
-        leftovers = sum(count_at(measured, f"cleanup.{name}") or 0 for name in ("containers_left", "services_left"))
-        cleanup_time = value_at(measured, "cleanup.duration")
-        by_warren = count_at(measured, "cleanup.containers_removed_by_warren")
-        by_warren_text = f", {by_warren} removed by Warren" if by_warren else ""
+    if purged is None:
+        return
+    leftovers = sum(count_at(measured, f"cleanup.{name}") or 0 for name in ("containers_left", "services_left"))
+    seconds = value_at(measured, "cleanup.duration")
+    by_warren = count_at(measured, "cleanup.containers_removed_by_warren")
+    by_warren_text = f", {by_warren} removed by Warren" if by_warren else ""
+    discarded = count_at(measured, "cleanup.containers_discarded")
+    if discarded is None:
         text = f"{purged} records purged{by_warren_text}, {leftovers} left"
-        if (discarded := count_at(measured, "cleanup.containers_discarded")) is not None:
-            text = f"{discarded} records discarded with the cluster{by_warren_text}"
-        yield fact("Cleanup", text + (f", {number(cleanup_time)}s" if cleanup_time else ""))
+    else:
+        text = f"{discarded} records discarded with the cluster{by_warren_text}"
+    if seconds:
+        text += f", {number(seconds)}s"
+    yield fact("Cleanup", text)
 
 
 def _cost_per_call(measured: Measurements) -> Iterator[Entry]:
@@ -316,31 +380,47 @@ def _memory(document: Results) -> Iterator[Entry]:
     yield "Memory Usage"
     resources = tree_at(document["measurements"], "resources")
     marks = document["run"].get("marks") or []
-    kinds = (("Manager", "manager_rss_max", "simulator"), ("Worker", "worker_rss_max", ""))
-    any_shown = False
-    for kind, path, mark in kinds:
-        value = value_at(resources, path)
-        if value is not None:
-            any_shown = True
-            rows = rows_at(resources, f"{kind.lower()}s")
-            label = f"{kind} (largest of {len(rows)})" if len(rows) > 1 else kind
-            detail = f"{value:.0f}MB" + (f" ({mark})" if mark in marks else "")
-            yield main_fact(
-                label, detail, _usage_text(max(rows, key=lambda row: value_at(row, "rss_peak") or 0.0, default={}))
-            )
+    peaks = list(_peak_memory(resources, "manager", marks, shown_mark="simulator"))
+    peaks += _peak_memory(resources, "worker", marks)
+    yield from peaks
     container_mb = value_at(resources, "container_memory")
     if container_mb is not None:
         count = lookup(resources, "container_memory.n")
         yield fact("Containers", f"{container_mb:.0f}MB for {count} with their shims, excluding Warren's processes")
-    if not any_shown:
+    if not peaks:
         yield main_fact("Manager", "not measured")
     for entry in document["judgement"]["objectives"]:
         if entry["id"] in ("manager-memory", "worker-memory") and entry["level"]:
-            on_target = entry["level"] == "target"
-            text = f"{entry['label']} " + ("within target" if on_target else f"over target: {entry['level']}")
-            sign = "✓" if on_target else "✗" if entry["verdict"] == "fail" else "!"
-            caveats = f" ({'+'.join(objective_caveats(entry))})" if objective_caveats(entry) else ""
-            yield Note(f"{sign} {text}{caveats}", entry["level"])
+            yield _memory_note(entry, entry["level"])
+
+
+def _peak_memory(resources: Measurements, kind: str, marks: Sequence[str], shown_mark: str = "") -> Iterator[Entry]:
+    """Yield the memory of the largest process of a ``kind``, "manager" or "worker", if any was sampled."""
+    peak_mb = value_at(resources, f"{kind}_rss_max")
+    if peak_mb is None:
+        return
+    rows = rows_at(resources, f"{kind}s")
+    label = kind.capitalize()
+    if len(rows) > 1:
+        label += f" (largest of {len(rows)})"
+    text = f"{peak_mb:.0f}MB"
+    if shown_mark in marks:
+        text += f" ({shown_mark})"
+    largest = max(rows, key=lambda row: value_at(row, "rss_peak") or 0.0, default={})
+    yield main_fact(label, text, _usage_text(largest))
+
+
+def _memory_note(objective: Judgement, level: str) -> Note:
+    """Return a line that says whether a memory objective is within its target."""
+    label = objective["label"]
+    if level == "target":
+        text = f"✓ {label} within target"
+    else:
+        sign = "✗" if objective["verdict"] == "fail" else "!"
+        text = f"{sign} {label} over target: {level}"
+    if caveats := objective_caveats(objective):
+        text += f" ({'+'.join(caveats)})"
+    return Note(text, level)
 
 
 def _disks(document: Results) -> Iterator[Entry]:
