@@ -77,6 +77,30 @@ class ExpectedUptime:
         yield replicas_due, since, self.until
 
 
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class _Records:
+    """What Warren's records say. ``run`` has neither the probe services nor those that are expected to fail."""
+
+    run: RunContainers
+    probe_count: int
+    failing_ids: set[str]
+    service_of: dict[str, int]  # the index of each container's service
+    uptimes: dict[int, ExpectedUptime]
+    died: set[str]
+    unreadable: list[Measurements]
+    gaps: list[str]
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class _Coverage:
+    """What the samplers missed."""
+
+    partial_hosts: set[str]  # the hosts on which a container may have ended unseen
+    watch_gaps: list[str]  # only the gaps of hosts that were not watched throughout
+    gaps: list[str]
+    unreadable: list[Measurements]
+
+
 def container_metrics(
     seen: t.Iterable[Told],
     run: Told,
@@ -132,70 +156,19 @@ def from_converted(
     watches = {_host(result): t.cast("Watch", result["containerd"]) for result in samplers if result.get("containerd")}
     if not run or (hollow and not mixed and not watches):
         return {}
-    run_containers = t.cast("RunContainers", dict(run))
-    probe_count = sum(len(row["ids"]) for row in run_containers["services"] if row.get("probe"))
-    failing_ids = {container for row in run_containers["services"] if row.get("failing") for container in row["ids"]}
-    run_containers["services"] = [
-        row for row in run_containers["services"] if not (row.get("probe") or row.get("failing"))
-    ]
-    services = run_containers["services"]
-    service_of = {container: index for index, row in enumerate(services) for container in row["ids"]}
-    uptimes = _expected_uptimes(run_containers, measurements)
-    recorded_deaths = _unexpected_changes("ended", service_of, uptimes, run_containers)
-    journal_damage = [{**row, "host": generator} for row in run_containers.get("unreadable") or []]
-    journal_gaps = ["unreadable records in the run's journal"] if journal_damage else []
+    records = _read_records(run, measurements, generator)
     if not watches:
-        raw_counts = {
-            "running": _min_running(None, uptimes, run_containers, measurements),
-            "died": len(recorded_deaths) if uptimes else None,
-            "came": len(_unexpected_changes("came", service_of, uptimes, run_containers)) if uptimes else None,
-        }
-        counts: Measurements = {
-            name: _annotated_count(value, journal_gaps, source=REPORTED)
-            for name, value in raw_counts.items()
-            if value is not None
-        }
-        return counts | ({"unreadable": journal_damage} if journal_damage else {})
-    lives = [
-        Life(container, host, service_of[container], start, end, code, out_of_memory)
-        for host, watch in watches.items()
-        for container, start, end, code, out_of_memory in watch["lives"]
-        if container in service_of
-    ]
-    lives = [_end_after_its_cause(life, run_containers, uncertainties.get(life.host, 0.0)) for life in lives]
-    recorded_ends = run_containers["records"]["ended"]
-    deaths = [
-        life
-        for life in lives
-        if life.end is not None and life.end < (services[life.service]["deleted"] or math.inf)
-        # Warren may mark a container as ended during a fault, although the worker stops it only afterwards.
-        if not _is_excused(life.id, min(life.end, recorded_ends.get(life.id, math.inf)), run_containers)
-        if life.id not in services[life.service].get("retired", ())
-    ]
+        return _reported_counts(records, measurements)
+    services = records.run["services"]
+    lives = _observed_lives(watches, records, uncertainties)
+    recorded_ends = records.run["records"]["ended"]
+    deaths = [life for life in lives if _has_died(life, records.run)]
     workers = {*workers, *watches}
-    first_due = min((uptime.since for uptime in uptimes.values()), default=math.inf)
-    partial_hosts = {
-        host for host in workers if host not in watches or not _watched_throughout(watches[host], first_due)
-    }
-    watch_gaps = [f"{truncate_list(sorted(partial_hosts), 1)} not watched throughout"] if partial_hosts else []
-    unreadable = [{**row, "host": host} for host, watch in watches.items() for row in watch.get("unreadable") or []]
-    garbled_hosts = {text_at(row, "host") for row in unreadable}
-    silent_at_end = {
-        host for host, watch in watches.items() if any(end is None for _start, end, _why in watch["silent"])
-    }
-    event_gaps = [f"no events from {truncate_list(sorted(silent_at_end), 1)} at the end"] if silent_at_end else []
-    gaps = [*watch_gaps, *_unreadable_gaps(garbled_hosts), *event_gaps, *journal_gaps]
-    partial_hosts |= garbled_hosts | silent_at_end
-    # If a container's host was not watched the whole time, take the container's end time from Warren's records.
-    certain_ids = {life.id for life in lives if life.end is not None or life.host not in partial_hosts}
-    unseen_ids = service_of.keys() - certain_ids if partial_hosts else set()
-    completed_lives = [life for life in lives if life.id in certain_ids]
-    completed_lives += [
-        Life(container, "", service_of[container], None, recorded_ends.get(container), None, False)
-        for container in unseen_ids
-    ]
+    coverage = _coverage(watches, workers, records)
+    gaps = coverage.gaps
+    completed_lives, unseen_ids = _complete_lives(lives, coverage.partial_hosts, records)
     slack = 2 * max(uncertainties.values(), default=0.0)
-    running = None if hollow else _min_running(completed_lives, uptimes, run_containers, measurements, slack)
+    running = None if hollow else _min_running(completed_lives, records.uptimes, records.run, measurements, slack)
     removed = list(removed)
     cleanups = [result for result in removed if not result.get("skipped")]
     outages = _containerd_outages(watches, cleanups)
@@ -203,35 +176,150 @@ def from_converted(
     report: Measurements = {
         "hosts": sorted(watches),
         "running": _annotated_count(running, gaps),
-        "died": _annotated_count(len(deaths) + len(recorded_deaths & unseen_ids), gaps),
+        "died": _annotated_count(len(deaths) + len(records.died & unseen_ids), gaps),
         "deaths": _death_rows(deaths, _replacement_delays(lives, services), recorded_ends),
-        "exited": len(deaths) + _count_exits(watches, failing_ids | set(run_containers.get("killed", ()))),
+        "exited": len(deaths) + _count_exits(watches, records.failing_ids | set(records.run.get("killed", ()))),
         "started": None if gaps or outages or hollow else _count_starts(lives, value_at(measurements, "await.ended")),
         "never_ended": None if gaps else sum(life.end is None for life in lives),
-        "probes": probe_count,
+        "probes": records.probe_count,
         "silent": outages,
-        "silent_hosts": _annotated_count(len({row["host"] for row in outages}), watch_gaps, "nodes"),
-        "cold": sorted(host for host, at_hand in had_image.items() if at_hand is False),
-        "warm": sorted(host for host, at_hand in had_image.items() if at_hand),
+        "silent_hosts": _annotated_count(len({row["host"] for row in outages}), coverage.watch_gaps, "nodes"),
+        **_hosts_by_image(had_image),
         "create_to_process": _with_clock_uncertainty(
             summary(_start_delays(lives, services, measurements), "s"),
             max((uncertainties[host] for host in had_image if host in uncertainties), default=None),
         ),
+        "left_running": _total_left(cleanups, "running"),
+        "left_stopped": _total_left(cleanups, "stopped"),
+        "left": _total_left(cleanups, "left"),
     }
-    all_reported = all("left" in result for result in cleanups)
-    for name in ("running", "stopped", "left"):
-        key = "left" if name == "left" else f"left_{name}"
-        # The total is unknown if any host did not report its leftovers.
-        report[key] = sum(int(require(result, name)) for result in cleanups) if cleanups and all_reported else None
-    unchecked_hosts = workers - {_host(result) for result in removed}
-    cleanup_damage = [{**row, "host": _host(result)} for result in cleanups for row in rows_at(result, "unreadable")]
-    check_gaps = [f"{truncate_list(sorted(unchecked_hosts), 1)} not checked"] if unchecked_hosts else []
-    report["left"] = _annotated_count(
-        count_at(report, "left"),
-        check_gaps + _unreadable_gaps({text_at(row, "host") for row in cleanup_damage}) + journal_gaps,
-    )
-    report["unreadable"] = unreadable + cleanup_damage + journal_damage
+    cleanup_gaps, cleanup_damage = _cleanup_gaps(workers, removed, cleanups)
+    report["left"] = _annotated_count(count_at(report, "left"), cleanup_gaps + records.gaps)
+    report["unreadable"] = coverage.unreadable + cleanup_damage + records.unreadable
     return report
+
+
+def _read_records(run: Told, measurements: Told, generator: str) -> _Records:
+    containers = t.cast("RunContainers", dict(run))
+    all_services = containers["services"]
+    probe_count = sum(len(row["ids"]) for row in all_services if row.get("probe"))
+    failing_ids = {container for row in all_services if row.get("failing") for container in row["ids"]}
+    containers["services"] = [row for row in all_services if not (row.get("probe") or row.get("failing"))]
+    service_of = {container: index for index, row in enumerate(containers["services"]) for container in row["ids"]}
+    uptimes = _expected_uptimes(containers, measurements)
+    died = _unexpected_changes("ended", service_of, uptimes, containers)
+    unreadable = [{**row, "host": generator} for row in containers.get("unreadable") or []]
+    return _Records(
+        run=containers,
+        probe_count=probe_count,
+        failing_ids=failing_ids,
+        service_of=service_of,
+        uptimes=uptimes,
+        died=died,
+        unreadable=unreadable,
+        gaps=["unreadable records in the run's journal"] if unreadable else [],
+    )
+
+
+def _reported_counts(records: _Records, measurements: Told) -> Measurements:
+    """Return the metrics that Warren's records alone provide."""
+    counts = {"running": _min_running(None, records.uptimes, records.run, measurements)}
+    if records.uptimes:
+        counts["died"] = len(records.died)
+        counts["came"] = len(_unexpected_changes("came", records.service_of, records.uptimes, records.run))
+    report: Measurements = {
+        name: _annotated_count(count, records.gaps, source=REPORTED)
+        for name, count in counts.items()
+        if count is not None
+    }
+    if records.unreadable:
+        report["unreadable"] = records.unreadable
+    return report
+
+
+def _observed_lives(watches: dict[str, Watch], records: _Records, uncertainties: t.Mapping[str, float]) -> list[Life]:
+    """Return the lives of the run's containers, as the samplers saw them."""
+    lives = [
+        Life(container, host, records.service_of[container], start, end, code, out_of_memory)
+        for host, watch in watches.items()
+        for container, start, end, code, out_of_memory in watch["lives"]
+        if container in records.service_of
+    ]
+    return [_end_after_its_cause(life, records.run, uncertainties.get(life.host, 0.0)) for life in lives]
+
+
+def _has_died(life: Life, run: RunContainers) -> bool:
+    """Return whether a container ended before its service was deleted, and the run itself did not cause that."""
+    if life.end is None:
+        return False
+    service = run["services"][life.service]
+    # Warren may mark a container as ended during a fault, although the worker stops it only afterwards.
+    earliest_end = min(life.end, run["records"]["ended"].get(life.id, math.inf))
+    return (
+        life.end < (service["deleted"] or math.inf)
+        and not _is_excused(life.id, earliest_end, run)
+        and life.id not in service.get("retired", ())
+    )
+
+
+def _coverage(watches: dict[str, Watch], workers: set[str], records: _Records) -> _Coverage:
+    first_due = min((uptime.since for uptime in records.uptimes.values()), default=math.inf)
+    unwatched = {host for host in workers if host not in watches or not _watched_throughout(watches[host], first_due)}
+    watch_gaps = [f"{truncate_list(sorted(unwatched), 1)} not watched throughout"] if unwatched else []
+    unreadable = [{**row, "host": host} for host, watch in watches.items() for row in watch.get("unreadable") or []]
+    garbled_hosts = {text_at(row, "host") for row in unreadable}
+    silent_at_end = {host for host, watch in watches.items() if _is_silent_at_end(watch)}
+    event_gaps = [f"no events from {truncate_list(sorted(silent_at_end), 1)} at the end"] if silent_at_end else []
+    return _Coverage(
+        partial_hosts=unwatched | garbled_hosts | silent_at_end,
+        watch_gaps=watch_gaps,
+        gaps=watch_gaps + _unreadable_gaps(garbled_hosts) + event_gaps + records.gaps,
+        unreadable=unreadable,
+    )
+
+
+def _is_silent_at_end(watch: Watch) -> bool:
+    return any(end is None for _start, end, _why in watch["silent"])
+
+
+def _complete_lives(lives: list[Life], partial_hosts: set[str], records: _Records) -> tuple[list[Life], set[str]]:
+    """Return the lives with the gaps filled in, and the ids of the containers that this concerns.
+
+    If a container's host was not watched the whole time, take the container's end time from Warren's records.
+    """
+    certain_ids = {life.id for life in lives if life.end is not None or life.host not in partial_hosts}
+    unseen_ids = records.service_of.keys() - certain_ids if partial_hosts else set()
+    recorded_ends = records.run["records"]["ended"]
+    completed_lives = [life for life in lives if life.id in certain_ids]
+    completed_lives += [
+        Life(container, "", records.service_of[container], None, recorded_ends.get(container), None, False)
+        for container in unseen_ids
+    ]
+    return completed_lives, unseen_ids
+
+
+def _hosts_by_image(had_image: dict[str, bool | None]) -> dict[str, list[str]]:
+    """Return the hosts that lacked the image (``cold``) and those that had it (``warm``)."""
+    return {
+        "cold": sorted(host for host, at_hand in had_image.items() if at_hand is False),
+        "warm": sorted(host for host, at_hand in had_image.items() if at_hand),
+    }
+
+
+def _total_left(cleanups: list[Told], name: str) -> int | None:
+    """Return the sum of a leftover count. It is unknown if any host did not report its leftovers."""
+    if not cleanups or any("left" not in result for result in cleanups):
+        return None
+    return sum(int(require(result, name)) for result in cleanups)
+
+
+def _cleanup_gaps(workers: set[str], removed: list[Told], cleanups: list[Told]) -> tuple[list[str], list[Measurements]]:
+    """Return the gaps in the search for leftovers, and the records that it could not read."""
+    unchecked_hosts = workers - {_host(result) for result in removed}
+    unreadable = [{**row, "host": _host(result)} for result in cleanups for row in rows_at(result, "unreadable")]
+    gaps = [f"{truncate_list(sorted(unchecked_hosts), 1)} not checked"] if unchecked_hosts else []
+    gaps += _unreadable_gaps({text_at(row, "host") for row in unreadable})
+    return gaps, unreadable
 
 
 def _end_after_its_cause(life: Life, run: RunContainers, uncertainty: float) -> Life:
