@@ -13,6 +13,7 @@ during fast calls.
 from __future__ import annotations
 
 import bisect
+import dataclasses
 import math
 import statistics
 import typing as t
@@ -151,46 +152,69 @@ def with_starved_fractions(measurements: Measurements, waits: Mapping[str, Waits
     """
     if not waits:
         return dict(measurements)
-    first_sent = value_at(measurements, "create.first_sent")
+    marker = _Marker(waits, value_at(measurements, "create.first_sent"), busy)
+    marked = tree_at(marker.marked_tree(measurements, {}))
+    marker.mark_scheduling_latency(marked)
+    marker.mark_overall_rate(marked)
+    return marked
 
-    def walk(node: object, context: _Context) -> object:
+
+@dataclasses.dataclass(frozen=True)
+class _Marker:
+    """Adds the ``starved`` key to measured values. ``first_sent`` is the Unix time of the run's first create."""
+
+    waits: Mapping[str, Waits]
+    first_sent: float | None
+    busy: bool
+
+    def marked_tree(self, node: object, context: _Context) -> object:
+        """Return a copy of ``node`` in which each duration and rate with a known time window is marked."""
         if isinstance(node, list):
-            return [walk(item, context) for item in node]
+            return [self.marked_tree(item, context) for item in node]
         if not isinstance(node, dict):
             return node
-        context = _child_context(context, node, first_sent)
+        context = _child_context(context, node, self.first_sent)
         timings = {key: value for key, value in node.items() if key in TIMED and isinstance(value, Mapping)}
-        marked_node = {key: value if key in timings else walk(value, context) for key, value in node.items()}
+        marked = {key: value if key in timings else self.marked_tree(value, context) for key, value in node.items()}
         if timings and "window" in context:
-            mean, tail = _wait_fractions(context, waits)
-            for key, value in timings.items():
-                if "value" in value:
-                    marked_node[key] = mark(value, mean)
-                else:
-                    is_call_latency = key in ("response_time", "service_time")
-                    marked_node[key] = {
-                        name: mark(number, tail if is_call_latency and name in TAIL else mean)
-                        for name, number in value.items()
-                    }
-        return marked_node
+            mean, tail = _wait_fractions(context, self.waits)
+            for key, timing in timings.items():
+                marked[key] = self._marked_timing(key, timing, mean, tail)
+        return marked
 
-    def mark(number: object, share: float | None) -> object:
+    def mark_scheduling_latency(self, measurements: Measurements) -> None:
+        """Mark the overall scheduling latency in place. Only the scheduler's own work can be starved."""
+        work_seconds = _max_scheduler_work(measurements)
+        if work_seconds is None:
+            return
+        window = (self.first_sent or 0.0, math.inf)
+        share = max(series.mean(window) or 0.0 for series in self.waits.values())
+        figures = tree_at(measurements, "await.overall_scheduling_latency")
+        for name, figure in figures.items():
+            if seconds := value_at(figure):
+                figures[name] = self._marked_number(figure, min(1.0, share) * min(1.0, work_seconds / seconds))
+
+    def mark_overall_rate(self, measurements: Measurements) -> None:
+        """Mark the overall create rate in place, if it is that of the probe services."""
+        share = _probe_create_wait_fraction(measurements, self.waits)
+        if share is not None:
+            create = tree_at(measurements, "create")
+            create["overall_rate"] = self._marked_number(create["overall_rate"], share)
+
+    def _marked_timing(self, key: str, timing: Mapping[str, object], mean: float | None, tail: float | None) -> object:
+        """Mark a number or a distribution. The fraction ``tail`` applies only to the tail of a call's latency."""
+        if "value" in timing:
+            return self._marked_number(timing, mean)
+        tail_names = TAIL if key in ("response_time", "service_time") else ()
+        return {
+            name: self._marked_number(number, tail if name in tail_names else mean) for name, number in timing.items()
+        }
+
+    def _marked_number(self, number: object, share: float | None) -> object:
         if share is None or not isinstance(number, Mapping):
             return number
         share = min(1.0, round(share, 3)) if is_starved(share) else 0.0
-        return {**number, "starved": share} if share or busy else number
-
-    marked = tree_at(walk(measurements, {}))
-    if (work_seconds := _max_scheduler_work(marked)) is not None:
-        share = max(series.mean((first_sent or 0.0, math.inf)) or 0.0 for series in waits.values())
-        figures = tree_at(marked, "await.overall_scheduling_latency")
-        for name, figure in figures.items():
-            if seconds := value_at(figure):
-                figures[name] = mark(figure, min(1.0, share) * min(1.0, work_seconds / seconds))
-    if (probe_share := _probe_create_wait_fraction(marked, waits)) is not None:
-        create = tree_at(marked, "create")
-        create["overall_rate"] = mark(create["overall_rate"], probe_share)
-    return marked
+        return {**number, "starved": share} if share or self.busy else number
 
 
 def _probe_create_wait_fraction(measurements: Measurements, waits: Mapping[str, Waits]) -> float | None:
