@@ -36,6 +36,54 @@ DISTURBED_LIMIT = 1e3 * starvation.NOISE  # in ms per second
 Row = Measurements
 
 
+class _Samples:
+    """The rows that the samplers returned, and what is missing from them."""
+
+    def __init__(self) -> None:
+        self.rows: dict[str, list[Row]] = {"managers": [], "workers": [], "others": [], "sampler": []}
+        self.unavailable: list[str] = []
+        self.unreadable: list[Row] = []
+        self.lost_nodes: list[Row] = []  # the managers and workers of hosts that did not answer
+        self.expected_nodes: list[Row] = []  # all managers and workers that should have been sampled
+        self._samples_lost = False
+
+    @property
+    def nodes(self) -> list[Row]:
+        """The managers and workers that were sampled."""
+        return self.rows["managers"] + self.rows["workers"]
+
+    def add(self, result: t.Mapping[str, object]) -> None:
+        """Add the result of one host."""
+        host = _host(result)
+        notes = texts_at(result, "unavailable")
+        processes = _warren_processes(result)
+        self.expected_nodes += [row for row in processes if row["name"] not in texts_at(result, "_in_manager")]
+        if result.get("started") and processes:
+            self._samples_lost = self._samples_lost or "rows" not in result or not result["sampler"]
+        if "rows" not in result:
+            self.lost_nodes += processes
+            return
+        for row in rows_at(result, "rows"):
+            self.rows[f"{row['kind']}s"].append({**row, "host": host or row["host"]})
+        self.unavailable += notes
+        self.unreadable += [{**row, "host": host} for row in rows_at(result, "unreadable")]
+        if sampler := tree_at(result, "sampler"):
+            self.rows["sampler"].append({**sampler, "host": host or sampler["host"]})
+
+    def expected_count(self, kind: str) -> int:
+        """Return how many processes of a ``kind``, "manager" or "worker", should have been sampled."""
+        return max(len(self.rows[f"{kind}s"]), sum(row["kind"] == kind for row in self.expected_nodes))
+
+    def were_interrupted(self, *, is_partial: bool) -> bool:
+        """Return whether samples were lost. ``is_partial`` says that only a part of the load was sampled."""
+        if self._samples_lost:
+            return True
+        # A late start does not count as an interruption: it means that the run was resumed.
+        if is_partial and any(row.get("missed") for row in self.rows["sampler"]):
+            return True
+        return any(gap["source"] != LOG_SOURCE for gap in self.unreadable)
+
+
 def merge_sampler_results(
     results: t.Iterable[t.Mapping[str, object]],
     managers: int = 0,
@@ -50,72 +98,71 @@ def merge_sampler_results(
     Each maximum and count is annotated with its coverage: the processes and the part of the load that were sampled.
     The result has the key ``interrupted`` if a sampler started but its samples were lost.
     """
-    sampled: dict[str, list[Row]] = {"managers": [], "workers": [], "others": [], "sampler": []}
-    unavailable: list[str] = []
-    unreadable: list[Row] = []
-    lost_nodes: list[Row] = []  # the managers and workers of hosts that did not answer
-    expected_nodes: list[Row] = []  # all managers and workers that should have been sampled
-    interrupted = False
     host_results = [result for result in results if not result.get("skipped")]
     if not host_results:
         return {}
-    troubles = by_reason((_host(result) or "a host", result) for result in host_results if "rows" not in result)
-    unavailable += [f"There is no process data for {folded(trouble.hosts)}: {trouble.reason}." for trouble in troubles]
-    for result in host_results:
-        host, notes = _host(result), texts_at(result, "unavailable")
-        expected_nodes += [
-            row for row in _warren_processes(result) if row["name"] not in texts_at(result, "_in_manager")
-        ]
-        was_sampling = bool(result.get("started") and _warren_processes(result))
-        if "rows" not in result:
-            lost_nodes += _warren_processes(result)
-            interrupted = interrupted or was_sampling
-            continue
-        interrupted = interrupted or (was_sampling and not result["sampler"])
-        for row in rows_at(result, "rows"):
-            sampled[f"{row['kind']}s"].append({**row, "host": host or row["host"]})
-        unavailable += notes
-        unreadable += [{**row, "host": host} for row in rows_at(result, "unreadable")]
-        if sampler := tree_at(result, "sampler"):
-            sampled["sampler"].append({**sampler, "host": host or sampler["host"]})
-    resources: Measurements = {**sampled, "unavailable": unavailable, "unreadable": unreadable}
+    samples = _collect(host_results)
+    resources: Measurements = {**samples.rows, "unavailable": samples.unavailable, "unreadable": samples.unreadable}
     if not_found := [row for result in host_results for row in rows_at(result, "not_found")]:
         resources["not_found"] = not_found
     if busy_host := small_host(resources):
         resources["small_host"] = busy_host
-    nodes = sampled["managers"] + sampled["workers"]
-    sampled_share = _sampled_fraction(sampled["sampler"], load, SLACK + uncertainty)
-    expected = {
-        kind: max(minimum, len(sampled[f"{kind}s"]), sum(row["kind"] == kind for row in expected_nodes))
-        for kind, minimum in (("manager", managers), ("worker", 0))
-    }
+    nodes = samples.nodes
+    sampled_share = _sampled_fraction(samples.rows["sampler"], load, SLACK + uncertainty)
+    is_partial = sampled_share is not None and sampled_share < 1
+    expected = {"manager": max(managers, samples.expected_count("manager")), "worker": samples.expected_count("worker")}
     for kind, count in expected.items():
-        resources[f"{kind}_rss_max"] = _highest_memory_peak(sampled[f"{kind}s"], count, kind, sampled_share)
+        resources[f"{kind}_rss_max"] = _highest_memory_peak(samples.rows[f"{kind}s"], count, kind, sampled_share)
     resources["container_memory"] = _container_memory_peak(nodes)
     exited_count = sum(bool(row["ended"] or row["restarts"]) for row in nodes)
-    # A metrics page shows a restart, but not that the process ended.
-    unwatched = {row["name"] for row in not_found}
-    watched = [row for row in nodes if row["name"] not in unwatched]
-    coverage = _coverage(len(watched), sum(expected.values()), "process", sampled_share)
+    coverage = _coverage(_count_watched(nodes, not_found), sum(expected.values()), "process", sampled_share)
     resources["ended"] = {"value": exited_count, "unit": "processes", **coverage} if nodes else None
-    for level in ("error", "warning"):
-        counts = [int(require(row, f"log.{level}")) for row in nodes + sampled["others"] if row["log"]]
-        resources[f"log_{level}s"] = sum(counts) if counts else None
-    for name, rates in _growth_rates(nodes, lost_nodes, unavailable).items():
-        resources[f"{name}_growth"] = growth = _highest_growth_rate(rates)
-        if growth and sampled_share is not None and sampled_share < 1:
-            growth.update(coverage)
-        if growth and growth["high"] is None:
-            unavailable.append(_unknown_growth_note(name, rates))
-    resources["unavailable"] = list(dict.fromkeys(unavailable))
-    _mark_gaps(resources, lost_nodes)
-    # A late start does not count as an interruption: it means that the run was resumed.
-    sampler_died = (
-        sampled_share is not None and sampled_share < 1 and any(row.get("missed") for row in sampled["sampler"])
-    )
-    if interrupted or sampler_died or any(gap["source"] != LOG_SOURCE for gap in unreadable):
+    resources |= _log_totals(nodes + samples.rows["others"])
+    resources |= _growth_figures(samples, coverage if is_partial else {})
+    resources["unavailable"] = list(dict.fromkeys(samples.unavailable))
+    _mark_gaps(resources, samples.lost_nodes)
+    if samples.were_interrupted(is_partial=is_partial):
         resources["interrupted"] = True
     return resources
+
+
+def _collect(host_results: list[t.Mapping[str, object]]) -> _Samples:
+    samples = _Samples()
+    failures = ((_host(result) or "a host", result) for result in host_results if "rows" not in result)
+    for trouble in by_reason(failures):
+        samples.unavailable.append(f"There is no process data for {folded(trouble.hosts)}: {trouble.reason}.")
+    for result in host_results:
+        samples.add(result)
+    return samples
+
+
+def _count_watched(nodes: list[Row], not_found: list[Row]) -> int:
+    """Count the processes whose end would be noticed. A metrics page shows a restart, but not that a process ended."""
+    unwatched = {row["name"] for row in not_found}
+    return sum(row["name"] not in unwatched for row in nodes)
+
+
+def _log_totals(rows: list[Row]) -> Measurements:
+    """Return the numbers of errors and warnings in all logs. Both are None if no log was read."""
+    totals: Measurements = {}
+    for level in ("error", "warning"):
+        counts = [int(require(row, f"log.{level}")) for row in rows if row["log"]]
+        totals[f"log_{level}s"] = sum(counts) if counts else None
+    return totals
+
+
+def _growth_figures(samples: _Samples, coverage: Measurements) -> Measurements:
+    """Return each resource's highest growth rate, with ``coverage`` added. Note in ``samples`` what is unknown."""
+    figures: Measurements = {}
+    for name, rates in _growth_rates(samples.nodes, samples.lost_nodes, samples.unavailable).items():
+        growth = _highest_growth_rate(rates)
+        figures[f"{name}_growth"] = growth
+        if not growth:
+            continue
+        growth.update(coverage)
+        if growth["high"] is None:
+            samples.unavailable.append(_unknown_growth_note(name, rates))
+    return figures
 
 
 def worker_rows(resources: Measurements) -> list[Row]:
