@@ -89,38 +89,67 @@ def _merge_measurements(rounds: list[Row]) -> Row:
         merged["reads"] = _merge_reads([tree_at(row, "reads") for row in rounds])
     if _subtrees(rounds, "delete_time"):
         merged["delete_time"] = _worst_distribution(rounds, "delete_time")
-    if "orphans" in merged:  # a settle step's leftover counts are already cumulative, so do not add them up
-        if fates := _subtrees(rounds, "fates"):
-            merged["fates"] = fates[-1] | {"removed": _total(fates, "removed")}
-        if "services_left" in merged:  # but each round deletes the services that the previous one left
-            merged["services_left"] = max(count_at(row, "services_left") or 0 for row in rounds)
-        return merged | {name: _total(rounds, name) for name in ("deleted", "duration")}
-    for name in merged:
-        if name in ADDED:
-            merged[name] = _total(rounds, name) if all(name in row for row in rounds) else None
-        elif name in COUNTS:
-            merged[name] = _summed_counts(rounds, name)
-        elif name == "start_by_node":
-            times = [(require(seconds), node) for row in _subtrees(rounds, name) for node, seconds in row.items()]
-            merged[name] = {node: seconds for seconds, node in sorted(times)}  # keeps the longest time of each node
-        elif name in SPREADS and _subtrees(rounds, name):
-            merged[name] = _worst_distribution(rounds, name)
-        elif name == "scheduler":
-            merged[name] = _merge_ticks([tree_at(row, name) for row in rounds])
-        elif name == "nodes_ready":
-            merged[name] = min((ready for row in rounds if (ready := count_at(row, name)) is not None), default=None)
-        elif name in RESOLUTIONS and (resolutions := _subtrees(rounds, name)):
-            merged[name] = max(resolutions, key=duration_sort_key)
+    if "orphans" in merged:
+        return merged | _settle_totals(rounds)
+    merged = {name: _merge_value(rounds, name, last) for name, last in merged.items()}
     if "settled" in merged:
-        merged["settled"] = all(row["settled"] for row in rounds)
-        merged["missing"] = _prefix_with_round([texts_at(row, "missing") for row in rounds])
-        merged["last_running"] = None  # the time until the last container ran is meaningless across rounds
-        duration, polling = value_at(merged, "duration"), value_at(merged, "poll_time")
-        merged["poll_share"] = 100 * polling / duration if duration and polling is not None else None
+        merged |= _await_outcome(rounds, merged)
     if "first_sent" in merged:
         merged["first_sent"] = min((sent.value for row in rounds if (sent := read(row, "first_sent"))), default=None)
         merged |= _rates(rounds)
     return merged
+
+
+def _settle_totals(rounds: list[Row]) -> Row:
+    """Return the totals of a settle step. Its leftover counts are already cumulative, so do not add them up."""
+    totals: Row = {}
+    if fates := _subtrees(rounds, "fates"):
+        totals["fates"] = fates[-1] | {"removed": _total(fates, "removed")}
+    if "services_left" in rounds[-1]:  # not cumulative: each round deletes the services that the previous one left
+        totals["services_left"] = max(count_at(row, "services_left") or 0 for row in rounds)
+    return totals | {name: _total(rounds, name) for name in ("deleted", "duration")}
+
+
+def _merge_value(rounds: list[Row], name: str, last: object) -> object:
+    """Return one measurement over all rounds, or ``last``, the last round's value, if no rule merges it."""
+    if name in ADDED:
+        return _total(rounds, name) if all(name in row for row in rounds) else None
+    if name in COUNTS:
+        return _summed_counts(rounds, name)
+    if name == "start_by_node":
+        return _longest_by_node(_subtrees(rounds, name))
+    if name in SPREADS and _subtrees(rounds, name):
+        return _worst_distribution(rounds, name)
+    if name == "scheduler":
+        return _merge_ticks([tree_at(row, name) for row in rounds])
+    if name == "nodes_ready":
+        return _lowest_count(rounds, name)
+    if name in RESOLUTIONS:
+        return max(_subtrees(rounds, name), key=duration_sort_key, default=last)
+    return last
+
+
+def _longest_by_node(rounds: list[Row]) -> dict[str, float]:
+    times = [(require(seconds), node) for row in rounds for node, seconds in row.items()]
+    return {node: seconds for seconds, node in sorted(times)}  # keeps the longest time of each node
+
+
+def _lowest_count(rounds: list[Row], name: str) -> int | None:
+    return min((count for row in rounds if (count := count_at(row, name)) is not None), default=None)
+
+
+def _await_outcome(rounds: list[Row], totals: Row) -> Row:
+    """Return whether the await step settled in every round, what it missed, and its share of polling."""
+    settled = all(row["settled"] for row in rounds)
+    missing = _prefix_with_round([texts_at(row, "missing") for row in rounds])
+    duration = value_at(totals, "duration")
+    polling = value_at(totals, "poll_time")
+    return {
+        "settled": settled,
+        "missing": missing,
+        "last_running": None,  # the time until the last container ran is meaningless across rounds
+        "poll_share": 100 * polling / duration if duration and polling is not None else None,
+    }
 
 
 def _rates(rounds: list[Row]) -> Row:
