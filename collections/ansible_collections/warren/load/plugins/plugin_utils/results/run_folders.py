@@ -43,19 +43,7 @@ def find_run(results_dir: str, wanted: str) -> Path:
     """
     home = run_folder(results_dir, "")
     runs = runs_in(home)
-    name = wanted
-    link = home / wanted
-    if wanted in ("latest", "previous") and not (link.is_symlink() and (link / "results.json").is_file()):
-        newest = runs[-1] if runs else ""
-        name = newest if wanted == "latest" else ""
-    if wanted == "previous" and not name:
-        ids, latest_id = [stored_id(home / run) for run in runs], stored_id((home / "latest").resolve())
-        earlier_runs = (
-            runs[: ids.index(latest_id)] if (home / "latest").is_symlink() and latest_id in ids else runs[:-1]
-        )
-        name = earlier_runs[-1] if earlier_runs else ""
-    elif name and not (home / name).exists():
-        name = next((run for run in runs if stored_id(home / run) == wanted), name)
+    name = _folder_name(home, runs, wanted)
     typed_path = Path(os.path.abspath(os.path.expanduser(wanted)))
     candidates = [home / name / "results.json"] if name else []
     if "/" in wanted or wanted.endswith(".json"):
@@ -63,12 +51,39 @@ def find_run(results_dir: str, wanted: str) -> Path:
     for candidate in candidates:
         if candidate.is_file():
             return candidate.resolve()
-    available = "the folder has no runs yet"
-    if runs:
-        newest_names = ", ".join(reversed(runs[-5:]))
-        available = f"the folder has {newest_names}" + (f" and {len(runs) - 5} older" if len(runs) > 5 else "")
     missing = "no results before the latest run" if wanted == "previous" else f"no results of the run '{wanted}'"
+    available = _describe_runs(runs)
     raise ResultsError(f"There are {missing} in {home}: {available}; give a run id, `latest`, `previous`, or a path.")
+
+
+def _folder_name(home: Path, runs: list[str], wanted: str) -> str | None:
+    """Return the name in ``home`` that ``wanted`` stands for, or None if there is no latest or previous run."""
+    folder = home / wanted
+    if wanted in ("latest", "previous") and not (folder.is_symlink() and (folder / "results.json").is_file()):
+        candidates = runs if wanted == "latest" else _runs_before_latest(home, runs)
+        return candidates[-1] if candidates else None
+    if wanted and not folder.exists():
+        return next((run for run in runs if stored_id(home / run) == wanted), wanted)
+    return wanted
+
+
+def _runs_before_latest(home: Path, runs: list[str]) -> list[str]:
+    """Return the runs before the one that ``latest`` links to, or else before the newest."""
+    latest = home / "latest"
+    ids = [stored_id(home / run) for run in runs]
+    latest_id = stored_id(latest.resolve())
+    if latest.is_symlink() and latest_id in ids:
+        return runs[: ids.index(latest_id)]
+    return runs[:-1]
+
+
+def _describe_runs(runs: list[str]) -> str:
+    if not runs:
+        return "the folder has no runs yet"
+    text = f"the folder has {', '.join(reversed(runs[-5:]))}"
+    if len(runs) > 5:
+        text += f" and {len(runs) - 5} older"
+    return text
 
 
 def runs_in(home: Path) -> list[str]:
