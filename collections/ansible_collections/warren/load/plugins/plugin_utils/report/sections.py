@@ -42,7 +42,7 @@ from . import known_defects, nodes
 from .wording import audit_text, build_text, objective_caveats, seconds_text
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Callable, Iterator
 
     from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 
@@ -380,8 +380,8 @@ def _memory(document: Results) -> Iterator[Entry]:
     yield "Memory Usage"
     resources = tree_at(document["measurements"], "resources")
     marks = document["run"].get("marks") or []
-    peaks = list(_peak_memory(resources, "manager", marks, shown_mark="simulator"))
-    peaks += _peak_memory(resources, "worker", marks)
+    peaks = list(_peak_memory(resources, "manager", simulated="simulator" in marks))
+    peaks += _peak_memory(resources, "worker")
     yield from peaks
     container_mb = value_at(resources, "container_memory")
     if container_mb is not None:
@@ -394,7 +394,7 @@ def _memory(document: Results) -> Iterator[Entry]:
             yield _memory_note(entry, entry["level"])
 
 
-def _peak_memory(resources: Measurements, kind: str, marks: Sequence[str], shown_mark: str = "") -> Iterator[Entry]:
+def _peak_memory(resources: Measurements, kind: str, *, simulated: bool = False) -> Iterator[Entry]:
     """Yield the memory of the largest process of a ``kind``, "manager" or "worker", if any was sampled."""
     peak_mb = value_at(resources, f"{kind}_rss_max")
     if peak_mb is None:
@@ -404,8 +404,8 @@ def _peak_memory(resources: Measurements, kind: str, marks: Sequence[str], shown
     if len(rows) > 1:
         label += f" (largest of {len(rows)})"
     text = f"{peak_mb:.0f}MB"
-    if shown_mark in marks:
-        text += f" ({shown_mark})"
+    if simulated:
+        text += " (simulator)"
     largest = max(rows, key=lambda row: value_at(row, "rss_peak") or 0.0, default={})
     yield main_fact(label, text, _usage_text(largest))
 
