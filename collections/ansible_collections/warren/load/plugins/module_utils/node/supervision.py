@@ -615,7 +615,7 @@ class _ReadyTimeout:
             self._factor += 1
             self._cpu_seconds = cpu_seconds
             return
-        waited = f"{self.seconds:g} s{' of CPU time' if computing else ''}"
+        waited = f"{self.seconds:g} s{' of computing' if computing else ''}"
         missing = "it does not listen yet" if matched else f"its log does not show {program.ready_pattern!r}"
         raise SupervisionError(f"{program.name} was not ready after {waited}: {missing}.", log_tail(program.log_file))
 

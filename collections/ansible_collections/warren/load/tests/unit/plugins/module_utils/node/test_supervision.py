@@ -95,7 +95,7 @@ def test_a_program_that_is_never_ready_is_ended(folder: Path, monkeypatch: pytes
     assert supervision.running_record(str(folder / "n/pid.json")) is None
 
 
-@pytest.mark.parametrize(("step", "said"), [(0.0, "after 0.05 s: "), (0.05, "after 0.5 s of CPU time: ")])
+@pytest.mark.parametrize(("step", "said"), [(0.0, "after 0.05 s: "), (0.05, "after 0.5 s of computing: ")])
 def test_only_a_program_that_computes_gets_more_time(
     folder: Path, monkeypatch: pytest.MonkeyPatch, step: float, said: str
 ) -> None:
