@@ -480,3 +480,65 @@ releases:
     fragments:
       - 0.8.0.yml
     release_date: '2027-01-03'
+  0.9.0:
+    changes:
+      breaking_changes:
+        - A run fails if Warren refuses a canary's call, if a service does not read
+          back as written after a resize or any order of writes, or if a container
+          lacks its service's id, resources or restart policy. A change of leader
+          no longer excuses a record that no write produced.
+        - A run's first power cut sends no deletes, so a build that syncs creates
+          only with a delete now fails it. ``qualify.yml`` tests deletes in a second
+          cut.
+        - An objective whose id ends in a line break is refused.
+        - In a container, a run is refused if its load exceeds the container's memory
+          limit.
+        - The runs of ``qualify.yml``, ``ab.yml`` and ``repeat.yml`` get the hosts,
+          groups and per-host settings of earlier plays, so they can fail on a host
+          that they used to drop. They are refused if Ansible asked for a password
+          that cannot reach them.
+        - The scorecard fails if a manager leaks goroutines or open files, or if an
+          outage causes more replacements than ``manager-outage`` explains.
+        - The scorecard fails if the build's worker does not start, stop or report
+          containers. ``warren_load_worker_kind=hollow`` leaves that part out.
+        - The step ``kill_containers`` fails if Warren lists a crash as ``complete``,
+          or an exit with code 0 as ``failed``.
+      bugfixes:
+        - A replica that gets no record for 60 s fails a run even on a busy host,
+          where the run was ``invalid``.
+        - A series goes on after one of its runs is killed, and an interrupted one
+          leaves no temporary files.
+        - A setting whose template varies is evaluated once for a run or a series,
+          and a series asks a cloud's API only once.
+        - After a wrong reply to a create, a run no longer overwrites or deletes the
+          service that the reply named.
+        - Load tests work on ansible-core 2.19.0.
+        - Plans, reports and comparisons respect a container's CPU and memory limits.
+        - The scorecard of v1.6.0 no longer fails if a rolling update leaves a container
+          with the old image.
+        - Warren may return a service's ports and networks in any order.
+      major_changes:
+        - The scorecard's new part ``worker`` tests the build's own worker, and measures
+          its memory, if the machine can run containers.
+      minor_changes:
+        - A comparison names a function only if its extra time can account for the
+          loss.
+        - A problem shows the history of one affected service or node, or the end
+          of an exited process's log, in place of general advice.
+        - A step that needs running containers is skipped if an earlier step gave
+          up on them. ``warren_load_give_up=false`` runs it anyway.
+        - Canaries get their writes in every order, and two at once. Warren v1.6.0
+          loses one of the two, which is the new known defect ``lost-updates``.
+        - The scorecard has rows for replica counts and leaks, and each row shows
+          what it measured. Its labels are new; row ids and JUnit names are unchanged.
+      release_summary: The scorecard tests the build's own worker, and writes that
+        race. A broken build fails early, with the history of what went wrong. To
+        upgrade, let running tests finish, install this version (in a checkout, run
+        ``make setup``), and run ``cleanup.yml`` if a run was interrupted. If you
+        copied the example for ansible-runner, copy it again, and delete ``.cache/runner``,
+        which may hold secrets. The measuring method is still 5, so your baselines
+        stay valid, unless they ran under a container's CPU or memory limit. The runs
+        under Breaking Changes passed before and do not now.
+    fragments:
+      - 0.9.0.yml
+    release_date: '2027-01-04'
