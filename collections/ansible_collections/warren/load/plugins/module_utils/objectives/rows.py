@@ -201,14 +201,16 @@ def load_rows(raw: object, steps: t.Iterable[t.Mapping[str, object]] = ()) -> li
     if not raw:
         raise ObjectiveError("The list of objectives is empty: a run that judges nothing cannot pass.")
     rows: list[Row] = []
+    ids: set[str] = set()
     for position, entry in enumerate(raw, 1):
         row = _parse_row(entry, position, shape)
-        if any(row.id == other.id for other in rows):
+        if row.id in ids:
             raise ObjectiveError(f"Objective '{row.id}' appears twice: give each a unique id.")
+        ids.add(row.id)
         reads_user_step = any(
             row.reads(f"steps.{name}") for name, step_shape in step_shapes.items() if step_shape is None
         )
-        rows.append(dataclasses.replace(row, signed=reads_user_step))
+        rows.append(dataclasses.replace(row, signed=True) if reads_user_step else row)
     if all(row.disabled for row in rows):
         raise ObjectiveError("Every objective is switched off: a run that judges nothing cannot pass.")
     return rows

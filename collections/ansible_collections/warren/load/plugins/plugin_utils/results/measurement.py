@@ -17,6 +17,8 @@ from ansible_collections.warren.load.plugins.module_utils.units import number
 
 from .model import Measurements
 
+_MAPPING = (dict, Mapping)  # dict comes first, because the test for an abstract class is slow
+
 
 @dataclasses.dataclass(frozen=True)
 class Value:
@@ -55,7 +57,7 @@ Measurement = Value | Missing
 def read(tree: object, path: str = "") -> Measurement:
     """Return the measurement at a path. It may be stored as a bare number or as a MeasuredValue."""
     node = lookup(tree, path) if path else tree
-    stored = node if isinstance(node, Mapping) else {"value": node}
+    stored = node if isinstance(node, _MAPPING) else {"value": node}
     raw = stored.get("value", node)
     if raw is None:
         return Missing(f"{path or 'the value'} was not measured")
@@ -68,8 +70,8 @@ def read(tree: object, path: str = "") -> Measurement:
 
 def value_at(tree: object, path: str = "") -> float | None:
     """Return the number at a path, or None if it is missing or invalid."""
-    measurement = read(tree, path)
-    return measurement.value if isinstance(measurement, Value) else None
+    node = lookup(tree, path) if path else tree
+    return _finite(node.get("value") if isinstance(node, _MAPPING) else node)
 
 
 def value_of(entry: object) -> float | None:
@@ -99,7 +101,9 @@ def require(tree: object, path: str = "") -> float:
 def lookup(tree: object, path: str) -> object:
     """Return whatever is stored at a path, or None."""
     for name in path.split("."):
-        tree = tree.get(name) if isinstance(tree, Mapping) else None
+        if tree is None or not isinstance(tree, _MAPPING):
+            return None
+        tree = tree.get(name)
     return tree
 
 

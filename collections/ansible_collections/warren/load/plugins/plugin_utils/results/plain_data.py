@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import functools
 import gzip
 import json
 import math
@@ -67,7 +68,12 @@ def plain(value: object, key: str = "", secrets: Secrets = NOTHING_KNOWN) -> obj
 
 
 def _masked_key(name: str, secrets: Secrets) -> str:
-    return name if _NAME.fullmatch(name) else secrets.out_of(name)
+    return name if _is_name(name) else secrets.out_of(name)
+
+
+@functools.lru_cache(maxsize=4096)  # results repeat a few hundred keys many times
+def _is_name(text: str) -> bool:
+    return _NAME.fullmatch(text) is not None
 
 
 def mask_file_content(name: str, content: bytes, secrets: Secrets) -> bytes:
