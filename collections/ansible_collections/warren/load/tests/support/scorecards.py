@@ -12,21 +12,32 @@ from __future__ import annotations
 import functools
 import json
 import tarfile
+from unittest import mock
 
-from ansible_collections.warren.load.plugins.plugin_utils.qualify import scorecard
+from ansible_collections.warren.load.plugins.plugin_utils.qualify import overall_verdict, scorecard
 from ansible_collections.warren.load.plugins.plugin_utils.qualify.parts import Part, Qualification
+from ansible_collections.warren.load.plugins.plugin_utils.results import loader
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import Series
 
 from .worlds import COLLECTION
 
 CASES = COLLECTION / "tests/unit/plugins/plugin_utils/golden/scorecards"
 OBSTACLES = {"leader-loss": "manager-join is not listed as fixed", "restart": "manager-restart is not listed as fixed"}
+_LOADED = {}
 
 
 @functools.cache
 def _files(name):
     with tarfile.open(CASES / f"{name}.tar.xz") as archive:
         return {member.name: archive.extractfile(member).read() for member in archive}
+
+
+def _load_once(path):
+    """Masking a run's results is most of a scorecard's cost, and a test changes only one or two of the runs."""
+    content = path.read_bytes()
+    if content not in _LOADED:
+        _LOADED[content] = json.dumps(loader.load(path))
+    return json.loads(_LOADED[content])
 
 
 class Stored:
@@ -55,7 +66,8 @@ class Stored:
     def card(self):
         for name, path in self._paths.items():
             path.write_text(json.dumps(self.runs[name]))
-        return scorecard.report(self.series, self.plan)
+        with mock.patch.object(overall_verdict, "load", _load_once):
+            return scorecard.report(self.series, self.plan)
 
     def row(self, name):
         return next(row for row in self.card().rows if row.check.id == name)

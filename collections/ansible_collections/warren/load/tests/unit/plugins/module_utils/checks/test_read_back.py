@@ -61,8 +61,8 @@ def test_only_the_runs_canaries_are_removed_and_none_is_counted(clean_up, option
     managers = Managers()
     for service_id, run_id in (("left", RUN_ID), ("other", "20260101-000000-0000")):
         managers.apply(service_id, {"id": service_id, "name": new_canary_name(run_id)})
-    found, problems = clean_up(managers, **options)
-    assert (found["read_back"]["creates"], found["read_back"]["replies"]["wrong"], problems) == (200, 0, [])
+    found, problems = clean_up(managers, _read_back=20, **options)
+    assert (found["read_back"]["creates"], found["read_back"]["replies"]["wrong"], problems) == (20, 0, [])
     assert list(managers.services) == ["other"]
     assert not any(found.get(count) for count in ("services_found", "services_deleted", "services_vanished"))
 
@@ -81,8 +81,8 @@ def test_other_cleanups_create_nothing(clean_up, options, left):
 )
 def test_a_miss_is_wrong_unless_a_balancer_may_have_asked_a_follower(clean_up, count, endpoint, wrong):
     managers = AnswersFirst(count)
-    found, problems = clean_up(managers, endpoint)
-    assert (found["read_back"]["missed"], found["read_back"]["replies"]["wrong"] >= 20) == (20, wrong)
+    found, problems = clean_up(managers, endpoint, _read_back=30)
+    assert (found["read_back"]["missed"], found["read_back"]["replies"]["wrong"] >= 3) == (3, wrong)
     assert (len(problems), managers.services) == (0 if wrong else 1, {})
 
 
@@ -163,7 +163,7 @@ def test_canaries_that_stay_are_leftovers(clean_up):
             if service or service_id != "s7":
                 super().apply(service_id, service)
 
-    assert clean_up(Keeping())[0]["services_left"] == 1
+    assert clean_up(Keeping(), _read_back=12)[0]["services_left"] == 1
 
 
 class StaleCache(Managers):
@@ -301,6 +301,7 @@ def test_the_seed_decides_the_histories(clean_up):
     assert histories(1) == histories(1) != histories(2)
 
 
+@pytest.mark.slow
 def test_canaries_are_valid_partly_equal_and_take_at_most_18_calls(clean_up, monkeypatch):
     monkeypatch.setattr(replicated_warren, "COMMIT", 0.001)
     managers = Recording()

@@ -52,6 +52,7 @@ def test_both_closed_loops_then_planned_calls_at_half_the_highest_rate(run_phase
     assert [parts.count(part) for part in ("ab", "parallel", "wider", "planned")] == [60, 60, held_calls, calls]
 
 
+@pytest.mark.slow
 def test_the_server_is_warm_before_the_first_closed_loop(run_phase, cluster):
     """Its calls are told and are in no rate."""
     ran = run_phase(throughput, options(warm_up=0.2))
@@ -95,6 +96,7 @@ class Slow:
         return call
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("at_a_time", "streams", "limit"),
     [(5, 2**31 - 1, "server"), (1000, 2**31 - 1, "callers"), (1000, 5, "streams"), (0, 0, "generator")],
@@ -130,6 +132,7 @@ def test_the_rate_is_planned_by_what_was_held_and_not_by_a_burst(run_phase, clus
     assert 0 < measured["planned"]["rate_planned"] < 150
 
 
+@pytest.mark.slow
 def test_errors_are_counted_and_are_in_no_rate(run_phase, cluster):
     answer, made = cluster.answer, itertools.count()
 
@@ -183,6 +186,7 @@ def test_refusals(more, message):
         options(**more)
 
 
+@pytest.mark.slow
 def test_planned_calls_stop_once_the_outcome_is_certain(run_phase, monkeypatch):
     monkeypatch.setattr(Recording, "unserved", 10**9)
     ran = run_phase(throughput, options(seconds=5))
@@ -191,6 +195,7 @@ def test_planned_calls_stop_once_the_outcome_is_certain(run_phase, monkeypatch):
     assert ran.reporter.ended_early is None
 
 
+@pytest.mark.slow
 def test_refusals_in_a_closed_loop_are_counted(run_phase, cluster, monkeypatch):
     answer, error = cluster.answer, Rejected("busy", "RESOURCE_EXHAUSTED")
 

@@ -10,7 +10,6 @@ import random
 
 import numpy as np
 import pytest
-from scipy import stats
 
 from ansible_collections.warren.load.plugins.module_utils.stats.change_points import (
     MIN_SIDE_LENGTH,
@@ -34,7 +33,7 @@ def places(values, suspects=()):
     return [change.at for change in change_points(values, ALPHA, suspects)]
 
 
-def test_the_share_of_each_split_is_students_t():
+def test_the_share_of_each_split_is_students_t(stats):
     values = series((12, 1), (9, 1.1))
     shares = variance_explained(values)
     assert list(shares) == list(range(3, 19))
@@ -43,13 +42,13 @@ def test_the_share_of_each_split_is_students_t():
 
 
 @pytest.mark.parametrize("t", [2.0, 5.0, 20.0])
-def test_the_chance_of_a_single_split_is_students(t):
+def test_the_chance_of_a_single_split_is_students(t, stats):
     assert split_p_value(t * t / (t * t + 4), 2 * MIN_SIDE_LENGTH) == pytest.approx(2 * stats.t.sf(t, 4), rel=1e-3)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("n", [12, 40])
-def test_the_chance_of_the_best_split_is_a_close_upper_bound(n):
+def test_the_chance_of_the_best_split_is_a_close_upper_bound(n, stats):
     values = np.random.default_rng(1).normal(size=(20_000, n))
     best = np.max([stats.ttest_ind(values[:, :k], values[:, k:], axis=1)[0] ** 2 for k in range(3, n - 2)], axis=0)
     square = float(np.quantile(best, 0.98))
@@ -57,12 +56,12 @@ def test_the_chance_of_the_best_split_is_a_close_upper_bound(n):
 
 
 @pytest.mark.parametrize(("few", "many", "level"), [(3, 37, 2), (8, 8, 1.05), (20, 20, 0.95), (5, 300, 1.1), (9, 9, 1)])
-def test_the_rank_test_is_mann_and_whitneys(few, many, level):
+def test_the_rank_test_is_mann_and_whitneys(few, many, level, stats):
     first, second = series((few, level)), series((many, 1), seed=2)
     assert rank_p_value(first, second) == pytest.approx(stats.mannwhitneyu(first, second, method="exact")[1])
 
 
-def test_the_rank_test_of_many_values_is_the_normal_approximation():
+def test_the_rank_test_of_many_values_is_the_normal_approximation(stats):
     first, second = series((100, 1.03)), series((200, 1), seed=2)
     assert rank_p_value(first, second) == pytest.approx(stats.mannwhitneyu(first, second, method="asymptotic")[1])
 

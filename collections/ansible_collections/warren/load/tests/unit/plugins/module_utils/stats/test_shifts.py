@@ -8,7 +8,6 @@ import itertools
 import random
 
 import pytest
-from scipy import stats
 
 from ansible_collections.warren.load.plugins.module_utils.stats.shifts import (
     fisher,
@@ -20,7 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.shifts import (
 
 
 @pytest.mark.parametrize("freedom", [1, 1.5, 3, 17.3, 200, 2000])
-def test_students_distribution(freedom):
+def test_students_distribution(freedom, stats):
     for value in (0, 0.01, 1, 1.73, -3, 30):
         assert student_tail(value, freedom) == pytest.approx(2 * stats.t.sf(abs(value), freedom), rel=1e-8)
     for alpha in (0.5, 0.05, 1e-5):
@@ -28,7 +27,7 @@ def test_students_distribution(freedom):
 
 
 @pytest.mark.parametrize("seed", range(20))
-def test_welch_and_the_mean(seed):
+def test_welch_and_the_mean(seed, stats):
     chance = random.Random(seed)
     base, new = ([chance.gauss(centre, centre) for _each in range(chance.randint(2, 30))] for centre in (1, 2))
     theirs = stats.ttest_ind(new, base, equal_var=False)
@@ -42,7 +41,7 @@ def test_equal_values_are_certain_only_without_a_least_spread():
     assert welch([1, 1], [2, 2], min_stdev=1).p > 0.4
 
 
-def test_fisher():
+def test_fisher(stats):
     for before, after in itertools.product(range(6), range(8)):
         theirs = stats.fisher_exact([[after, 7 - after], [before, 5 - before]], alternative="greater")
         assert fisher(before, 5, after, 7) == pytest.approx(theirs.pvalue)
