@@ -24,6 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import process_ta
 
 MARKER_VARIABLE = "WARREN_LOAD_PROCESS"  # environment variable that marks the processes that we start
 # Matches the value of WARREN_LOAD_PROCESS, which has the form `argument count:argument hash:pid file path`.
+_MARKER_PREFIX = f"{MARKER_VARIABLE}=".encode()
 _MARK_VALUE = re.compile(r"([0-9]{1,9}):([^:]*):(.*)", re.DOTALL)
 SELECTORS = ("pid_file", "match", "listens", "api_addresses", "kind", "name")  # the arguments of find()
 
@@ -83,8 +84,9 @@ def recover_record(pid_file: str, addresses: Sequence[str] = ()) -> Record | Non
     A process matches if its environment variable WARREN_LOAD_PROCESS names this pid file. It also matches if it listens
     on one of ``addresses`` (``host:port``) and its command line contains the pid file's folder.
     """
-    folder = os.path.dirname(os.path.realpath(pid_file))
-    pids = {pid for pid in process_table.pids() if _marked_pid_file(pid) == os.path.realpath(pid_file)}
+    real_pid_file = os.path.realpath(pid_file)
+    folder = os.path.dirname(real_pid_file)
+    pids = {pid for pid in process_table.pids() if _marked_pid_file(pid) == real_pid_file}
     for address in addresses:
         host, _colon, port = address.rpartition(":")
         pid = process_table.listener_pid(int(port), host=host)
@@ -112,7 +114,7 @@ def running_node_names(folder: str) -> list[str]:
 
 def is_ours(pid: int) -> bool:
     """Return whether we started a process, or one of its ancestors."""
-    return any(variable.startswith(f"{MARKER_VARIABLE}=".encode()) for variable in process_table.environment(pid))
+    return any(variable.startswith(_MARKER_PREFIX) for variable in process_table.environment(pid))
 
 
 def foreign_nodes() -> list[int]:
@@ -128,7 +130,7 @@ def _marked_pid_file(pid: int) -> str:
     returns "" if the path leads elsewhere for that process, as for another run's node in a container.
     """
     for variable in process_table.environment(pid):
-        if variable.startswith(f"{MARKER_VARIABLE}=".encode()):
+        if variable.startswith(_MARKER_PREFIX):
             fields = _MARK_VALUE.fullmatch(variable.decode("utf-8", "replace").partition("=")[2])
             if fields is None:
                 return ""

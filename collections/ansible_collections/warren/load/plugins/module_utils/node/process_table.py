@@ -166,13 +166,15 @@ def is_trusted(pid: int) -> bool:
 
 def environment(pid: int) -> list[bytes]:
     """Return a process's initial environment; empty if it is unreadable or the process belongs to another user."""
-    if not has_proc() or user_ids(pid) != {os.geteuid()}:
-        return []
     try:
         with open(os.path.join(PROC, str(pid), "environ"), "rb") as stream:
-            return stream.read().split(b"\0")
+            content = stream.read()
     except OSError:
         return []
+    # The owner is checked last, because that is slower, and most processes are kernel threads without an environment.
+    if not content or user_ids(pid) != {os.geteuid()}:
+        return []
+    return content.split(b"\0")
 
 
 def command_line(pid: int) -> list[str]:

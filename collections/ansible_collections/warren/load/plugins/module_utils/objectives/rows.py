@@ -163,7 +163,7 @@ class Row:
 
     def reads(self, key: str) -> bool:
         """Return whether the objective's path refers to a measurement key, such as ``latency`` or ``steps.before``."""
-        return bool(re.search(rf"(?<!\w\.)(?<!\w){re.escape(key)}\.", self.path))
+        return key in self.path and bool(re.search(rf"(?<!\w\.)(?<!\w){re.escape(key)}\.", self.path))
 
     def of_step(self, key: str) -> Row:
         """Return a copy of the objective for one step, with the step's ``key`` in its id, label and description."""
