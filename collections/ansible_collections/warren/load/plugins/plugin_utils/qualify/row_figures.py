@@ -93,8 +93,11 @@ def _real_worker(runs: Runs) -> str:
 
 
 def _worker_memory(runs: Runs) -> str | None:
-    most = max(counts_at(runs[0], "await.placement").values(), default=0)
-    return f"with {pluralize(most, 'container')}" if most else None
+    placed = max(counts_at(runs[0], "await.placement").values(), default=0)
+    running = count_at(runs[0], "await.running")
+    if not placed or running is None:
+        return None
+    return f"with {pluralize(min(placed, running), 'container')}"
 
 
 def _worker_loss(runs: Runs) -> str | None:

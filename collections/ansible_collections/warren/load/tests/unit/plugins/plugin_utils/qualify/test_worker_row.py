@@ -44,6 +44,11 @@ def test_the_worker_s_memory_has_the_guide_s_row(stored):
     assert stored.outcome() == ("fail", ["worker-memory"])
 
 
+def test_the_worker_s_memory_counts_only_containers_that_ran(stored):
+    stored.runs["worker"]["measurements"]["await"]["running"] = 0
+    assert stored.row("worker-memory").measured == "with 0 containers"
+
+
 @pytest.mark.parametrize(("only", "is_green"), [("", True), ("worker", False)])
 def test_a_machine_that_cannot_start_a_container_leaves_the_row_untested(stored, only, is_green):
     run = stored.runs["worker"]
