@@ -8,8 +8,6 @@ from __future__ import annotations
 import selectors
 import time
 
-from ansible_collections.warren.load.plugins.module_utils.engine.status import Lease
-
 TICK = 1e-6  # each reading takes this long, so that no duration is zero and a loop that polls the clock ends
 
 
@@ -36,8 +34,6 @@ class VirtualClock:
         for name in ("monotonic", "time", "sleep"):
             monkeypatch.setattr(time, name, getattr(self, name))
         monkeypatch.setattr(time, "perf_counter", self.monotonic)
-        # The default of its argument `clock` is the real function, which would make a phase's deadline take real time.
-        monkeypatch.setattr(Lease.__init__, "__defaults__", (self.monotonic, None))
         return self
 
     def _without_waiting(self, select):

@@ -108,13 +108,13 @@ class Lease:
         self,
         work_dir: Path,
         deadline: float | None,
-        clock: Callable[[], float] = time.monotonic,
+        clock: Callable[[], float] | None = None,
         wall: Callable[[], float] | None = None,  # deprecated and ignored
     ) -> None:
         self._path = work_dir / "lease"
-        self._clock = clock
+        self._clock = clock or time.monotonic
         self._deadline = deadline
-        self._countdown_start = clock()  # when the countdown to the deadline started
+        self._countdown_start = self._clock()  # when the countdown to the deadline started
         self._began = self._countdown_start
         self._extended = False
         self.extra = 0.0  # seconds that a phase with much to do may take beyond MAX_DEADLINE_FACTOR deadlines
