@@ -17,7 +17,6 @@ from ansible_collections.warren.load.plugins.module_utils.engine import loop
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, create, latency, throughput
-from ansible_collections.warren.load.plugins.module_utils.removal import purge
 from ansible_collections.warren.load.plugins.module_utils.timing import slow_calls
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import RUN_ID, DoubleLeanClient
 
@@ -163,6 +162,7 @@ def test_a_limit_must_be_a_number(limit):
         slow_calls.parse_limits({"a": limit})
 
 
+@pytest.mark.usefixtures("virtual_clock")
 @pytest.mark.parametrize(
     ("limits", "hangs", "asks"),
     [({"delete-p99": 10.0}, False, True), ({"delete-p99": 5000.0}, False, False), ({"list-average": 1.0}, True, True)],
@@ -173,13 +173,12 @@ def test_slow_or_hung_deletes_ask_for_profiles(run, cluster, tmp_path, monkeypat
 
     async def delete(method, request, deadline):
         seen.append(requested(tmp_path))
-        await asyncio.sleep(0.02)
+        await asyncio.sleep(deadline if hangs else 0.02)
         if hangs:
             raise OutcomeUnknown("Deadline Exceeded", "DEADLINE_EXCEEDED", method)
         return await write(method, request, deadline)
 
     monkeypatch.setattr(cluster, "write", delete)
-    monkeypatch.setattr(purge, "HUNG_TIMEOUT_DISCARDING", 0.6)
     run(cleanup, cleanup.Options(RUN_ID, interval=0.01, outstanding=1, discard=True), limits)
     assert seen[0] is None
     assert seen[-1] == ({"number": 1, "reason": "cleanup", "seconds": 10.0} if asks else None)
