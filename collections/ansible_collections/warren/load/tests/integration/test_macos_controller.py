@@ -86,8 +86,9 @@ def test_setting_the_clock_does_not_change_a_start_time(tmp_path: Path, hidden: 
 
 DOWNLOAD = """
 import functools, http.server, threading
+from ansible_collections.warren.load.tests.support.loopback_http import LoopbackServer
 handler = functools.partial(http.server.SimpleHTTPRequestHandler, directory={folder!r})
-server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler)
+server = LoopbackServer(handler)
 threading.Thread(target=server.serve_forever, daemon=True).start()
 arguments = f"source=http://localhost:{{server.server_port}}/warren sha256={digest} dest={folder}/downloads"
 sys.exit(subprocess.call(["ansible", "localhost", "-m", "warren.load.program_source", "-a", arguments], cwd={root!r}))

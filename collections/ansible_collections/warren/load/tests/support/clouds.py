@@ -37,6 +37,8 @@ if t.TYPE_CHECKING:
 ROOT = COLLECTION.parents[3]
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGm5Yx5p4c2Tq1yQ5m0tq8n7pWl3u8yV2oUO0n0c9fJ1 nobody@nowhere"
 REGION = "eu-central-1"
+# moto's server is an HTTPServer, which would look up the name of 127.0.0.1.
+MOTO_SERVER = "import socket; socket.getfqdn = lambda name='': name; from moto.server import main; main()"
 DEBIAN = {
     "ami_id": "ami-0debian12",
     "state": "available",
@@ -196,7 +198,7 @@ def moto(folder: Path) -> Iterator[str]:
     port = free_port()
     with (folder / "moto.log").open("w") as log:
         server = subprocess.Popen(
-            [sys.executable, "-m", "moto.server", "-H", "127.0.0.1", "-p", str(port)],
+            [sys.executable, "-c", MOTO_SERVER, "-H", "127.0.0.1", "-p", str(port)],
             env=os.environ | {"MOTO_AMIS_PATH": str(images), "AWS_EC2_METADATA_DISABLED": "true"},
             stdin=subprocess.DEVNULL,
             stdout=log,

@@ -7,25 +7,36 @@
 from __future__ import annotations
 
 import contextlib
+import socketserver
 import threading
 import typing as t
-from http.server import BaseHTTPRequestHandler, SimpleHTTPRequestHandler, ThreadingHTTPServer
+from http.server import BaseHTTPRequestHandler, SimpleHTTPRequestHandler, ThreadingHTTPServer  # noqa: TID251
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Callable, Iterator
     from pathlib import Path
 
 
-class _Server(ThreadingHTTPServer):
+class LoopbackServer(ThreadingHTTPServer):
+    """Listens on a free port of 127.0.0.1."""
+
     daemon_threads = True
     # By default five connections wait to be accepted; the sixth is made a second later, when its SYN is sent again.
     request_queue_size = 128
+
+    def __init__(self, handler: Callable[..., BaseHTTPRequestHandler]) -> None:
+        super().__init__(("127.0.0.1", 0), handler)
+
+    def server_bind(self) -> None:
+        """Bind without HTTPServer's reverse lookup of the address, which can take over a minute on macOS."""
+        socketserver.TCPServer.server_bind(self)
+        self.server_name, self.server_port = self.socket.getsockname()
 
 
 @contextlib.contextmanager
 def serving(handler: type[BaseHTTPRequestHandler]) -> Iterator[str]:
     """The address of a server that answers by ``handler``, for as long as it is needed."""
-    server = _Server(("127.0.0.1", 0), handler)
+    server = LoopbackServer(handler)
     thread = threading.Thread(target=server.serve_forever, daemon=True)
     thread.start()
     try:

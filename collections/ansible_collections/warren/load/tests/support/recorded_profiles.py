@@ -10,22 +10,21 @@ import http.server
 import threading
 import time
 
+from ansible_collections.warren.load.tests.support.loopback_http import LoopbackServer
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.record import HERE
 
 RECORDED = {"heap": "heap-after", "allocs": "allocs", "goroutine": "goroutine", "profile": "cpu", "mutex": "mutex"}
 PAGE = 'warren_services_total {}\nwarren_tasks_total{{state="running"}} 149\nwarren_tasks_total{{state="failed"}} 1\n'
 
 
-class RecordedProfiles(http.server.ThreadingHTTPServer):
+class RecordedProfiles(LoopbackServer):
     """Serves recorded profiles; in place of one its path's of ``answers``: status, content, promised length.
 
     ``recorded``: the file of each profile, of which there may be another at a later time.
     """
 
-    daemon_threads = True
-
     def __init__(self):
-        super().__init__(("127.0.0.1", 0), Handler)
+        super().__init__(Handler)
         self.recorded = dict(RECORDED)
         self.answers = {}
         self.asked = []

@@ -9,10 +9,11 @@ PRIVATE to the collection. Standard library only.
 from __future__ import annotations
 
 import socket
+import socketserver
 import sys
 import threading
 import typing as t
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer  # noqa: TID251
 
 MAX_REQUEST_BYTES = 16 << 10  # maximum bytes of request line plus headers; the body is never read
 IDLE_TIMEOUT = 30.0  # socket timeout for an idle client, in seconds
@@ -75,6 +76,11 @@ class BoundedServer(ThreadingHTTPServer):
         self._lock = threading.Lock()
         self._is_active: dict[t.Any, bool] = {}  # connection -> whether it has sent a request
         super().__init__(address, handler)
+
+    def server_bind(self) -> None:
+        """Bind without HTTPServer's reverse lookup of the address, which can take over a minute on macOS."""
+        socketserver.TCPServer.server_bind(self)
+        self.server_name, self.server_port = self.socket.getsockname()[:2]
 
     def mark_active(self, connection: t.Any) -> None:
         """Record that ``connection`` has sent a complete request."""

@@ -43,6 +43,12 @@ def ask(address, *parts):
             return b""
 
 
+def test_listening_looks_up_no_name(monkeypatch):
+    monkeypatch.setattr(socket, "gethostbyaddr", lambda host: pytest.fail(f"looked up the name of {host}"))
+    with BoundedServer(("127.0.0.1", 0), Handler) as server:
+        assert (server.server_name, server.server_port) == server.socket.getsockname()
+
+
 def test_a_request_has_a_size(address):
     assert b" 204 " in ask(address, GOOD)
     assert ask(address, b"GET /" + b"x" * bounded_http.MAX_REQUEST_BYTES) == b""

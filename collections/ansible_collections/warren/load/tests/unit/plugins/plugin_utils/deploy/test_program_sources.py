@@ -21,6 +21,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_sources
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import SourceError, find
+from ansible_collections.warren.load.tests.support.loopback_http import LoopbackServer
 
 CONTENT = b"#!/bin/sh\n"
 DIGEST = hashlib.sha256(CONTENT).hexdigest()
@@ -158,7 +159,7 @@ class Releases(http.server.BaseHTTPRequestHandler):
 @pytest.fixture
 def releases(monkeypatch: pytest.MonkeyPatch) -> Any:
     monkeypatch.setenv("no_proxy", "127.0.0.1")
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Releases) as server:
+    with LoopbackServer(Releases) as server:
         threading.Thread(target=server.serve_forever, args=(0.01,)).start()
         yield f"127.0.0.1:{server.server_port}"
         server.shutdown()

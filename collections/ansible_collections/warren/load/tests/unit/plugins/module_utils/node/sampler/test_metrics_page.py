@@ -11,6 +11,7 @@ import threading
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import metrics_page
+from ansible_collections.warren.load.tests.support.loopback_http import LoopbackServer
 
 PAGE = b"""# TYPE go_goroutines gauge
 go_goroutines 57
@@ -43,7 +44,7 @@ def page():
         def log_message(self, *arguments):
             pass
 
-    server = http.server.HTTPServer(("127.0.0.1", 0), Handler)
+    server = LoopbackServer(Handler)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     yield f"http://127.0.0.1:{server.server_port}"
     server.shutdown()
