@@ -39,7 +39,7 @@
       ansible.builtin.fail:
         msg: >-
           Real workers need the programs containerd and runc, and this machine lacks {{ containerd_missing | join(' and ') }}: install them (on Debian and
-          Ubuntu, apt install containerd runc), or use hollow workers (hosts-up with workers=0, then warren_load_workers).
+          Ubuntu, apt-get install --no-remove {{ containerd_missing | join(' ') }}), or use hollow workers (hosts-up with workers=0, then warren_load_workers).
       vars:
         containerd_missing: "{{ lookup('ansible.builtin.pipe', 'for tool in containerd runc; do command -v $tool >/dev/null || echo $tool; done').split() }}"
       run_once: true
