@@ -96,6 +96,8 @@ RETURN = r"""
 host:
   description:
     - Facts about the host. Memory and disk are in MB (1 MB = 1 MiB).
+    - C(cores) and the memory are within the limits of the first node that was found. On a generator, and on a host
+      without nodes, they are within those of the login.
     - C(machine) identifies the physical or virtual machine. Hosts on the same machine have the same value.
     - C(process_space) is the same for hosts that also see the same processes, files and network.
     - C(own_memory) is true if the host shows other memory than its machine, as an LXC container does.
@@ -256,8 +258,7 @@ def main() -> None:
     began = time.time()
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     params = module.params
-    facts, unavailable = host.gather_facts(params["path"], params["name"])
-    processes, absent = [], {}
+    processes, absent, unidentified = [], {}, []
     try:
         for target, pid, why_absent in find_all([Target(**raw) for raw in params["processes"]], params["_cluster"]):
             if pid is None:
@@ -265,12 +266,16 @@ def main() -> None:
                 continue
             program, reason = host.identify_program(pid)
             if program is None:
-                unavailable.append(f"The program that {target.name} runs cannot be identified: {reason}.")
+                unidentified.append(f"The program that {target.name} runs cannot be identified: {reason}.")
             processes.append(_describe(target, pid, program))
             if params["_membership"]:
                 processes[-1]["_membership"] = _membership(pid)
     except re.error as error:
         module.fail_json(msg=f"processes: match is not a regular expression: {error}.")
+    # The limits of this login may not be Warren's. The generator does run under them.
+    node_pids = [process["pid"] for process in processes if process["kind"] != "other"]
+    node_pid = node_pids[0] if node_pids and params["kind"] != "generator" else None
+    facts, unavailable = host.gather_facts(params["path"], params["name"], node_pid)
     has_node = params["_cluster"] and any(process["kind"] != "other" for process in [*params["processes"], *processes])
     sockets = runtimes.survey({process["pid"]: process["containerd"] for process in processes}) if has_node else None
     containerd_socket = next((process["containerd"] for process in processes if process["containerd"]), "")
@@ -278,7 +283,7 @@ def main() -> None:
         "host": {"name": params["name"], "kind": params["kind"], **facts},
         "processes": processes,
         "absent": absent,
-        "unavailable": unavailable,
+        "unavailable": [*unavailable, *unidentified],
         "containerd_running": params["kind"] == "worker" and containerd.is_listening(containerd_socket),
         **({"_runtimes": sockets} if sockets else {}),
     }

@@ -11,6 +11,7 @@ import math
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import PLACEMENT
+from ansible_collections.warren.load.plugins.module_utils.node.host_report import memory_for_containers
 
 if t.TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -66,7 +67,7 @@ class Forecast:
         """Return the memory need of the machine that fills up first. ``hosts`` is keyed by node id."""
         needs = []
         for nodes in self.by_machine(_by_memory(hosts)) if container_mb else ():
-            if (free_mb := hosts[nodes[0]].get("memory_available")) is not None:
+            if (free_mb := memory_for_containers(hosts[nodes[0]])) is not None:
                 need = MemoryNeed(
                     name=nodes[0], needed=round(self.containers_on(nodes) * container_mb), available=free_mb
                 )

@@ -1,7 +1,9 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads the limits that cgroups, v1 or v2, put on the CPU time and the memory of this process.
+"""Reads the limits that cgroups, v1 or v2, put on the CPU time and the memory of a process or of Warren's containers.
+
+A limit counts only for the processes under it.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -17,6 +19,8 @@ from ansible_collections.warren.load.plugins.module_utils.node import process_ta
 # The keys of memory.stat for what the kernel frees on demand. `cache` and `file` would include tmpfs, which it cannot.
 _RECLAIMABLE_V1 = ("total_active_file", "total_inactive_file")
 _RECLAIMABLE_V2 = ("active_file", "inactive_file", "slab_reclaimable")
+# containerd puts the containers of Warren's namespace here, below the mount point, wherever its own cgroup is.
+_CONTAINERS = "warren"
 
 
 class MemoryLimit(NamedTuple):
@@ -27,15 +31,31 @@ class MemoryLimit(NamedTuple):
     group: str | None  # the same for all processes under this limit, in any namespace; None if the cgroup is hidden
 
 
-def cpu_quota() -> float | None:
-    """Return the smallest quota of our cgroup and its ancestors, in CPUs, or None if there is none."""
-    quotas = (_cpu_quota(folder) for folder in _folders("cpu"))
+def cpu_quota(pid: int | None = None) -> float | None:
+    """Return the smallest quota of a process's cgroup and its ancestors, in CPUs, or None. The default is our own."""
+    quotas = (_cpu_quota(folder) for folder in _folders("cpu", pid))
     return min((quota for quota in quotas if quota is not None), default=None)
 
 
-def memory_limits() -> list[MemoryLimit]:
-    """Return the limits of our cgroup and its ancestors. For no limit, v1 has one that exceeds any machine's memory."""
+def memory_limits(pid: int | None = None) -> list[MemoryLimit]:
+    """Return the limits of a process's cgroup and its ancestors. The default is our own."""
+    return _memory_limits(_folders("memory", pid))
+
+
+def container_memory_limits() -> list[MemoryLimit]:
+    """Return the limits that all of Warren's containers on this host share."""
     folders = _folders("memory")
+    return _memory_limits([folders[-1] / _CONTAINERS, folders[-1]]) if folders else []
+
+
+def missing_controllers() -> list[str]:
+    """Return the controllers that limits on a container's CPU time and memory need, and that this host lacks."""
+    enabled = {name for mount_point in _mounts("") for name in _read(mount_point / "cgroup.controllers").split()}
+    return [name for name in ("cpu", "memory") if name not in enabled and not _mounts(name)]
+
+
+def _memory_limits(folders: list[Path]) -> list[MemoryLimit]:
+    """Return the limits of a chain of cgroups, innermost first. In v1, no limit is one above any machine's memory."""
     if not folders:
         return []
     # In v1 before Linux 5.11, a cgroup can exempt its descendants.
@@ -96,9 +116,9 @@ def _identity(folder: Path) -> str | None:
         return None
 
 
-def _folders(controller: str) -> list[Path]:
-    """Return the folders of our cgroup and of its visible ancestors, innermost first."""
-    groups = _own_groups()
+def _folders(controller: str, pid: int | None = None) -> list[Path]:
+    """Return the folders of a process's cgroup and of its visible ancestors, innermost first."""
+    groups = _groups(pid)
     # On a hybrid host, a controller belongs to v2 only if no v1 hierarchy has it.
     hierarchy = controller if controller in groups else ""
     if hierarchy not in groups:
@@ -122,9 +142,10 @@ def _chain(group: Path, root: Path, mount_point: Path) -> list[Path]:
     return [mount_point / path for path in (below, *below.parents)]
 
 
-def _own_groups() -> dict[str, Path]:
-    """Return our cgroup for each v1 controller, and under "" for v2."""
-    rows = re.findall(r"^\d+:([^:\n]*):(/.*)$", _read(Path(process_table.PROC, "self/cgroup")), re.MULTILINE)
+def _groups(pid: int | None) -> dict[str, Path]:
+    """Return a process's cgroup for each v1 controller, and under "" for v2."""
+    text = _read(Path(process_table.PROC, str(pid or "self"), "cgroup"))
+    rows = re.findall(r"^\d+:([^:\n]*):(/.*)$", text, re.MULTILINE)
     return {controller: Path(path) for controllers, path in rows for controller in controllers.split(",")}
 
 

@@ -35,20 +35,22 @@ MEGABYTE = 1 << 20
 CGROUP_V2 = "/sys/fs/cgroup/cgroup.controllers"  # exists only if the host has no cgroup v1
 
 
-def gather_facts(path: str, name: str) -> tuple[HostFacts, list[str]]:
+def gather_facts(path: str, name: str, pid: int | None = None) -> tuple[HostFacts, list[str]]:
     """Return the host's OS, CPU, memory and disk facts, and a message for each fact that could not be determined.
 
     Memory and disk space are in MB. Free space is measured on the disk of ``path``, which need not exist yet.
-    ``name`` is the host name to use in the messages.
+    ``name`` is the host name to use in the messages. CPUs and memory are within the limits of the process ``pid``, or
+    else within our own.
     """
     system = platform.uname()
-    total, available = memory()
+    machine_total, machine_available = _machine_memory()
+    total, available = _within(cgroup_limits.memory_limits(pid), machine_total, machine_available)
     facts: HostFacts = {
         "os": _os_name(system.system),
         "kernel": system.release,
         "arch": system.machine,
         "cpu_model": _cpu_model(),
-        "cores": usable_cpus(),
+        "cores": usable_cpus(pid),
         "memory": total,
         "memory_available": available,
         "disk_free": disk_free(path),
@@ -62,8 +64,13 @@ def gather_facts(path: str, name: str) -> tuple[HostFacts, list[str]]:
     machine_cores = os.cpu_count()
     if facts["cores"] != machine_cores:
         facts["_machine_cores"] = machine_cores
-    if group := _memory_group():
+    for_containers, group = _memory_for_containers(machine_available)
+    if for_containers is not None and for_containers != available:
+        facts["_memory_for_containers"] = for_containers
+    if group:
         facts["_memory_group"] = group
+    if process_table.has_proc() and (missing := cgroup_limits.missing_controllers()):
+        facts["_missing_controllers"] = missing
     labels = {
         "cpu_model": "The CPU's model",
         "memory": "The total memory",
@@ -156,14 +163,16 @@ def _cpu_model() -> str | None:
     return commands.output(["sysctl", "-n", "machdep.cpu.brand_string"]).strip() or platform.processor() or None
 
 
-def usable_cpus() -> float | None:
-    """Return the smallest of the machine's CPUs, our affinity and our cgroups' quota, or None if all are unknown.
+def usable_cpus(pid: int | None = None) -> float | None:
+    """Return the smallest of the machine's CPUs, a process's affinity and its cgroups' quota, or None if unknown.
 
-    A whole number is an int. /proc/stat counts the whole machine, so a share of it needs os.cpu_count() instead.
+    The default is our own process. A whole number is an int. /proc/stat counts the whole machine, so a share of it
+    needs os.cpu_count() instead.
     """
-    counts = [os.cpu_count(), cgroup_limits.cpu_quota()]
+    counts = [os.cpu_count(), cgroup_limits.cpu_quota(pid)]
     if hasattr(os, "sched_getaffinity"):
-        counts.append(len(os.sched_getaffinity(0)))
+        with contextlib.suppress(ProcessLookupError):
+            counts.append(len(os.sched_getaffinity(pid or 0)))
     smallest = min((count for count in counts if count is not None), default=None)
     if smallest is None:
         return None
@@ -172,8 +181,13 @@ def usable_cpus() -> float | None:
 
 def memory() -> tuple[int | None, int | None]:
     """Return the total and available memory in MB, within the limits of our cgroups; each is None if unknown."""
-    total, available = _machine_memory()
-    for limit in cgroup_limits.memory_limits():
+    return _within(cgroup_limits.memory_limits(), *_machine_memory())
+
+
+def _within(
+    limits: list[cgroup_limits.MemoryLimit], total: int | None, available: int | None
+) -> tuple[int | None, int | None]:
+    for limit in limits:
         if total is not None:
             total = min(total, limit.total // MEGABYTE)
         if available is not None:
@@ -181,15 +195,12 @@ def memory() -> tuple[int | None, int | None]:
     return total, available
 
 
-def _memory_group() -> str | None:
-    """Identify the cgroup whose memory runs out first. Return None if the machine's does, or the cgroup is hidden."""
-    tightest = min(cgroup_limits.memory_limits(), key=lambda limit: limit.available, default=None)
-    if tightest is None:
-        return None
-    available = _machine_memory()[1]
-    if available is None:
-        return None
-    return tightest.group if tightest.available // MEGABYTE < available else None
+def _memory_for_containers(machine_available: int | None) -> tuple[int | None, str | None]:
+    """Return the MB that are left for Warren's containers, and the visible cgroup that limits them, if any."""
+    tightest = min(cgroup_limits.container_memory_limits(), key=lambda limit: limit.available, default=None)
+    if tightest is None or machine_available is None or machine_available <= tightest.available // MEGABYTE:
+        return machine_available, None
+    return tightest.available // MEGABYTE, tightest.group
 
 
 def _machine_memory() -> tuple[int | None, int | None]:

@@ -31,7 +31,9 @@ class HostFacts(TypedDict, total=False):
     machine: str
     process_space: str
     own_memory: bool
-    _memory_group: str  # only if a cgroup's limit leaves less memory than the machine has available
+    _memory_for_containers: int  # only if other limits apply to containers than to `memory_available`
+    _memory_group: str  # only if a cgroup's limit leaves containers less memory than the machine has available
+    _missing_controllers: list[str]  # only if the host cannot limit a container's CPU time or memory
     inotify: dict[str, int] | None
     clock_offset: dict[str, float]
 
@@ -96,6 +98,11 @@ class HostReport(TypedDict, total=False):
     name: str
     unreachable: bool
     msg: str
+
+
+def memory_for_containers(host: HostFacts) -> int | None:
+    """Return the MB that a host has left for containers, or None if that is unknown."""
+    return host.get("_memory_for_containers", host.get("memory_available"))
 
 
 def runs_containers(process: ProcessFacts) -> bool:

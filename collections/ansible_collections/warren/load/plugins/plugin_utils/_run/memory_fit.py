@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.checks.worker_memory i
 )
 from ansible_collections.warren.load.plugins.module_utils.node.host_report import (
     HostFacts,
+    memory_for_containers,
     runs_containers,
     worker_nodes,
 )
@@ -83,9 +84,9 @@ def hosts_of_workers(run: Run) -> dict[str, HostFacts]:
     for name in set(to_start).difference(run.settings["hollow_hosts"], hosts):
         report = run.state.surveyed.get(name if name in run.state.hosts_to_survey else run.settings["generator"], {})
         if "host" in report:
-            hosts[name], free_mb = report["host"], report["host"].get("memory_available")
+            hosts[name], free_mb = report["host"], memory_for_containers(report["host"])
             if free_mb is not None and not any(map(runs_containers, report["processes"])):
-                hosts[name]["memory_available"] = max(0, free_mb - WORKER_MB)
+                hosts[name]["_memory_for_containers"] = max(0, free_mb - WORKER_MB)
     return hosts
 
 

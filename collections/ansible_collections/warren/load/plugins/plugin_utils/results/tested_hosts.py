@@ -18,7 +18,7 @@ from .model import Measurements
 Answer = t.Mapping[str, object]
 
 # The keys of a host that are left out of the results.
-INTERNAL = ("machine", "process_space", "own_memory", "_memory_group", "inotify", "disk_path")
+INTERNAL = ("machine", "process_space", "own_memory", "_memory_for_containers", "_memory_group", "inotify", "disk_path")
 
 
 class TestedHosts(t.TypedDict):

@@ -47,7 +47,7 @@ class Kernel:
     def limit(self, files: dict[str, object]) -> None:
         """Enter a v2 container with a cgroup namespace."""
         self.enter("0::/", ("/", "v2", ""))
-        self.write("v2", files)
+        self.write("v2", {"cgroup.controllers": "cpu memory", **files})
 
 
 @pytest.fixture(name="kernel")
@@ -183,8 +183,33 @@ def test_different_quotas_are_different_machines(kernel):
 def test_workers_share_memory_only_under_the_same_limit(kernel):
     hosts = {}
     for node, group in (("a", "one"), ("b", "one"), ("c", "two")):
-        kernel.enter(f"0::/{group}", ("/", "v2", ""))
+        kernel.enter(f"0::/{group}", (f"/{group}", f"v2/{group}", ""))
         kernel.write(f"v2/{group}", {"memory.max": 1000 * MB, "memory.current": 0})
         hosts[node] = facts()
     a, b, c = (found["machine"] for found in worker_memory._by_memory(hosts).values())
     assert a == b != c
+
+
+def test_a_login_s_slice_limits_neither_containers_nor_a_node_outside_of_it(kernel):
+    kernel.enter("0::/user.slice/session", ("/", "v2", ""))
+    kernel.write("v2/user.slice", {"cpu.max": "100000 100000", "memory.max": 1000 * MB, "memory.current": 50 * MB})
+    kernel.write("proc/7", {"cgroup": "0::/system.slice/warren.service"})
+    kernel.write("v2/system.slice/warren.service", {"memory.max": 4000 * MB, "memory.current": 0})
+    of_node = host.gather_facts("/", "host", 7)[0]
+    assert (answers(), of_node["cores"], of_node["memory"]) == ((1, 1000, 950), 8, 4000)
+    for found in (facts(), of_node):
+        assert worker_memory.Forecast(["w"], 150, 0, None).tightest_fit({"w": found}, 10)["available"] == 12000
+
+
+@pytest.mark.parametrize("folder", ["v2", "v2/warren"])
+def test_the_limits_above_the_containers_count_for_them(kernel, folder):
+    kernel.enter("0::/user.slice/session", ("/", "v2", ""))
+    kernel.write(folder, {"memory.max": 1000 * MB, "memory.current": 50 * MB})
+    assert worker_memory.Forecast(["w"], 150, 0, None).tightest_fit({"w": facts()}, 10)["available"] == 950
+
+
+@pytest.mark.parametrize(("enabled", "missing"), [("memory pids", None), ("", ["memory"])])
+def test_a_controller_may_be_of_either_version(kernel, enabled, missing):
+    kernel.enter("2:cpu:/\n0::/", ("/", "cpu", "cpu,cpuacct"), ("/", "v2", ""))
+    kernel.write("v2", {"cgroup.controllers": enabled})
+    assert facts().get("_missing_controllers") == missing
