@@ -10,6 +10,7 @@ PRIVATE to the collection. Standard library only, Python 3.9 and newer: this run
 
 from __future__ import annotations
 
+import contextlib
 import os
 import re
 import select
@@ -196,11 +197,19 @@ def pull(address: str, image: str, timeout: float) -> None:
 
 
 def try_container(address: str, image: str) -> None:
-    """Start a container from a pulled image as Warren does, and remove it. Raises ContainerdError."""
+    """Start a container from a pulled image as Warren does, and try to remove it.
+
+    Raises ContainerdError if it does not start.
+    """
+    options = ["--detach", "--null-io", "--snapshotter", SNAPSHOTTER]
+    # Warren sets no CPU shares. The default of ctr would need the controller `cpu`, which a host may lack.
+    if "--cpu-shares" in run_ctr(address, "run", "--help"):
+        options.append("--cpu-shares=0")
     try:
-        run_ctr(address, "run", "--detach", "--null-io", "--snapshotter", SNAPSHOTTER, image, TRIAL_ID)
+        run_ctr(address, "run", *options, image, TRIAL_ID)
     finally:
-        remove(address, [TRIAL_ID])
+        with contextlib.suppress(ContainerdError):
+            remove(address, [TRIAL_ID])
 
 
 def wait_for_removal(address: str, ids: Iterable[str], stall_timeout: float) -> dict[str, str]:

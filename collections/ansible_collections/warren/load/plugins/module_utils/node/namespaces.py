@@ -17,13 +17,15 @@ import os
 import re
 import signal
 import socket
+import tempfile
 import time
 from collections.abc import Iterable
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 
 # The CLONE_NEW* flags from linux/sched.h for the mount, UTS, IPC, pid and network namespaces.
-NEW_NAMESPACES = 0x00020000 | 0x04000000 | 0x08000000 | 0x20000000 | 0x40000000
+NEW_MOUNTS = 0x00020000
+NEW_NAMESPACES = NEW_MOUNTS | 0x04000000 | 0x08000000 | 0x20000000 | 0x40000000
 # The MS_* mount flags from linux/mount.h.
 NOSUID, NODEV, NOEXEC, BIND, RECURSIVE, SLAVE = 2, 4, 8, 4096, 16384, 1 << 19
 DETACH = 2  # MNT_DETACH, the umount2() flag for a lazy unmount
@@ -37,17 +39,19 @@ class NamespaceError(Exception):
     """The namespaces could not be created. The message is a sentence fragment, for use in a longer error message."""
 
 
-def create_namespaces(hostname: str, binds: Iterable[tuple[str, str]], label: str) -> int:
+def create_namespaces(
+    hostname: str, binds: Iterable[tuple[str, str]], label: str, in_memory: Iterable[str] = ()
+) -> int:
     """Create namespaces, and a "holder" process that keeps them alive. Return the holder's pid as seen by the caller.
 
-    ``binds`` are the (source, target) pairs to bind-mount inside the namespaces. On return, all mounts are in place,
-    but no network interface is up yet. Once the setup is complete, ``label`` is stored in the holder's environment,
-    so that find_holder_pids() can find the process.
+    ``binds`` are the (source, target) pairs to bind-mount inside the namespaces, and ``in_memory`` the folders that
+    then get a tmpfs. On return, all mounts are in place, but no network interface is up yet. Once the setup is
+    complete, ``label`` is stored in the holder's environment, so that find_holder_pids() can find the process.
     """
     read_fd, write_fd = os.pipe()
     child = fork_without_gc()
     if child == 0:
-        _fork_holder(hostname, list(binds), label, write_fd)
+        _fork_holder(hostname, list(binds), list(in_memory), label, write_fd)
     os.close(write_fd)
     os.waitpid(child, 0)
     with os.fdopen(read_fd, "rb") as stream:
@@ -55,6 +59,35 @@ def create_namespaces(hostname: str, binds: Iterable[tuple[str, str]], label: st
     if failure or not pid.isdigit():
         raise NamespaceError(failure or pid or "no reason given")
     return int(pid)
+
+
+def can_mount_overlay(folder: str, *, in_memory: bool = False) -> bool:
+    """Return whether the file system of ``folder``, or a tmpfs with ``in_memory``, can hold an overlay's layers.
+
+    Another overlay, such as a container's root, cannot. Neither can most network file systems.
+    """
+    with tempfile.TemporaryDirectory(dir=folder) as scratch:
+        child = fork_without_gc()
+        if child == 0:
+            try:
+                _mount_overlay(scratch, in_memory)
+                os._exit(0)
+            finally:
+                os._exit(1)
+        return os.waitpid(child, 0)[1] == 0
+
+
+def _mount_overlay(folder: str, in_memory: bool) -> None:
+    """Mount a writable overlay in a new mount namespace, which ends with this process. Raises OSError."""
+    _call_libc("unshare", NEW_MOUNTS)
+    _mount("none", "/", "", RECURSIVE | SLAVE)
+    if in_memory:
+        _mount("tmpfs", folder, "tmpfs", 0)
+    os.chdir(folder)  # a comma in its path would break the options
+    for name in ("lower", "upper", "work", "merged"):
+        os.mkdir(name)
+    _mount("overlay", "merged", "overlay", 0, "lowerdir=lower,upperdir=upper,workdir=work")
+    os.mkdir("merged/written")  # the kernel may fall back to a read-only mount
 
 
 def fork_without_gc() -> int:
@@ -105,7 +138,7 @@ def kill_holders(pids: Iterable[int], timeout: float = 60.0) -> list[int]:
     return list(survivors)
 
 
-def _fork_holder(hostname: str, binds: list[tuple[str, str]], label: str, write_fd: int) -> None:
+def _fork_holder(hostname: str, binds: list[tuple[str, str]], in_memory: list[str], label: str, write_fd: int) -> None:
     """Create new namespaces, and fork the process that keeps them alive. Runs in a forked child, and never returns.
 
     The second fork is needed because only children created after unshare() join the new pid namespace.
@@ -117,6 +150,8 @@ def _fork_holder(hostname: str, binds: list[tuple[str, str]], label: str, write_
             os.write(write_fd, f"{holder}\n".encode())
             os._exit(0)
         _set_up_namespaces(hostname, binds)
+        for folder in in_memory:
+            _mount("tmpfs", folder, "tmpfs", 0, "mode=755")
         # With SIGCHLD ignored, the kernel reaps orphans, so zombies do not pile up under this pid 1.
         signal.signal(signal.SIGCHLD, signal.SIG_IGN)
         for fd in os.listdir("/proc/self/fd"):
@@ -202,9 +237,9 @@ def mounts_under(folder: str, mountinfo: Iterable[str]) -> list[str]:
     return mount_points[::-1]
 
 
-def _mount(source: str, target: str, file_system: str, flags: int) -> None:
+def _mount(source: str, target: str, file_system: str, flags: int, options: str = "") -> None:
     arguments = (os.fsencode(text) for text in (source, target, file_system))
-    _call_libc("mount", *arguments, ctypes.c_ulong(flags), None, name=target)
+    _call_libc("mount", *arguments, ctypes.c_ulong(flags), options.encode() or None, name=target)
 
 
 def _call_libc(function: str, *arguments: object, name: str = "") -> None:

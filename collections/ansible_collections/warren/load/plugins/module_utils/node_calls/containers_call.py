@@ -8,6 +8,7 @@ PRIVATE to the collection. Standard library only, Python 3.9 and newer.
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import time
 import typing as t
@@ -151,8 +152,9 @@ def _try(address: str, image: str, pull_timeout: float) -> dict[str, t.Any]:
         if is_missing:
             containerd.pull(address, image, pull_timeout)
         containerd.try_container(address, image)
-        if is_missing:  # the worker must still pull it itself
-            containerd.run_ctr(address, "images", "remove", "--sync", image)
     except containerd.ContainerdError as error:
         return {"failed": True, "msg": str(error)}
+    if is_missing:  # the worker should still pull it itself
+        with contextlib.suppress(containerd.ContainerdError):
+            containerd.run_ctr(address, "images", "remove", "--sync", image)
     return {"changed": False}

@@ -8,6 +8,7 @@ PRIVATE to the collection. Standard library only, Python 3.9 and newer: this run
 
 from __future__ import annotations
 
+import contextlib
 import errno
 import os
 import time
@@ -28,6 +29,7 @@ def cgroup_mounts() -> list[str]:
 
 
 def make_cgroup(parent: str, name: str) -> None:
+    """Create the cgroup ``parent`` if necessary, and ``name`` in it, with every controller that ``parent`` has."""
     for folder in (parent, f"{parent}/{name}"):
         if not os.path.isdir(folder):
             os.mkdir(folder)
@@ -39,6 +41,15 @@ def make_cgroup(parent: str, name: str) -> None:
                 inherited = process_table.read_text(f"{os.path.dirname(folder)}/{setting}")
                 with open(f"{folder}/{setting}", "w", encoding="ascii") as stream:
                     stream.write(inherited)
+    _delegate_controllers(parent)
+
+
+def _delegate_controllers(folder: str) -> None:
+    """In cgroup v2, pass a cgroup's controllers on to its children, which get none by default."""
+    for controller in process_table.read_text(f"{folder}/cgroup.controllers").split():
+        # The kernel may refuse one, such as `cpu` while a real-time process runs. Containers without limits need none.
+        with contextlib.suppress(OSError), open(f"{folder}/cgroup.subtree_control", "w", encoding="ascii") as stream:
+            stream.write(f"+{controller}")
 
 
 def remove_cgroups(top: str) -> None:

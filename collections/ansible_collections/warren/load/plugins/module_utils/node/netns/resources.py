@@ -22,10 +22,11 @@ from .cgroups import cgroup_mounts, make_cgroup, remove_cgroups
 from .ip_ranges import AUTO, assign_addresses, find_conflict, find_free_range
 from .model import Host, NetnsError, Network, NetworkSpec, Outcome, check_owner, read
 
+CONTAINERD_ROOT = "/var/lib/containerd"
 # Each simulated host has a private copy of these folders, and shares all other folders with the machine.
 # /tmp is not made private, because programs and Python interpreters that the hosts need may be there.
 # The private folders include the state folder, in which the Ansible roles store a node's files.
-PRIVATE_FOLDERS = ("/run", "/var/lib/containerd", "/var/lib/warren", state_folder.NAMESPACE_STATE_DIR)
+PRIVATE_FOLDERS = ("/run", CONTAINERD_ROOT, "/var/lib/warren", state_folder.NAMESPACE_STATE_DIR)
 SWITCH = "switch"
 BRIDGE = "br0"
 CONTROLLER = "controller"  # the name of this machine in each host's /etc/hosts
@@ -118,9 +119,7 @@ class NetworkResources:
         switch = holders.get(SWITCH) or self._start_holder(SWITCH, [])
         if not self._is_connected(switch, network):
             self._connect(switch, network)
-        for host in network.hosts.values():
-            if not host.pid:
-                host.record_holder(self._start_holder(host.name, self._binds(host)))
+        self._start_hosts([host for host in network.hosts.values() if not host.pid])
         self._write(network)
         self._link_hosts(switch, network, changes.repaired)
         for name in changes.shaped:
@@ -217,9 +216,18 @@ class NetworkResources:
 
     # ---- namespaces and links
 
-    def _start_holder(self, name: str, binds: Iterable[tuple[str, str]]) -> int:
+    def _start_hosts(self, hosts: list[Host]) -> None:
+        if not hosts:
+            return
+        # containerd mounts each container as an overlay, whose layers are in its root folder.
+        fits_on_disk = namespaces.can_mount_overlay(self._private_path(hosts[0], CONTAINERD_ROOT))
+        in_memory = [] if fits_on_disk else [CONTAINERD_ROOT]
+        for host in hosts:
+            host.record_holder(self._start_holder(host.name, self._binds(host), in_memory))
+
+    def _start_holder(self, name: str, binds: Iterable[tuple[str, str]], in_memory: Iterable[str] = ()) -> int:
         try:
-            return namespaces.create_namespaces(name, binds, f"{self.folder}/{name}")
+            return namespaces.create_namespaces(name, binds, f"{self.folder}/{name}", in_memory)
         except namespaces.NamespaceError as error:
             raise NetnsError(
                 f"The kernel cannot create namespaces for host {name} ({error}): run as root on the machine itself, "

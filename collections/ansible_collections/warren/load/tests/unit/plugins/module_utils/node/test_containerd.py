@@ -16,6 +16,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import containerd, containers, process_table
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import resource_sampling, sampler
+from ansible_collections.warren.load.plugins.module_utils.node_calls import containers_call
 from ansible_collections.warren.load.plugins.modules.containers import clean
 
 
@@ -250,3 +251,22 @@ def test_a_pull_fetches_only_the_platform_of_the_host(monkeypatch, usage, option
     monkeypatch.setattr(containerd, "run_ctr", lambda _address, *words, **_options: calls.append(words) or usage)
     containerd.pull("", "registry.k8s.io/pause:3.9", 10)
     assert calls[-1] == ("images", "pull", *options, "registry.k8s.io/pause:3.9")
+
+
+@pytest.mark.parametrize(
+    ("failing", "message"),
+    [
+        ({"images remove"}, None),
+        ({"tasks delete", "containers list"}, None),
+        ({"run --detach", "containers list"}, "run"),
+    ],
+)
+def test_only_its_start_decides_a_trial(monkeypatch, failing, message):
+    def ask(_address, *words, **_options):
+        if " ".join(words[:2]) in failing:
+            raise containerd.ContainerdError(words[0])
+        return ""
+
+    monkeypatch.setattr(containerd, "run_ctr", ask)
+    result = containers_call.run({"runs_dir": None, "doing": False, "_try": "image", "patience": 1}, False)
+    assert result.get("msg") == message
