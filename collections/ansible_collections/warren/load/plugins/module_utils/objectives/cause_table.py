@@ -28,6 +28,7 @@ CONNECTION_ERRORS = "connection errors"  # in a log
 
 # The failures of the test bed, as `audit.test_bed.kind` names them. An unproven fault has no row: it explains nothing.
 FULL_DISK, OWN_PROCESS, FOREIGN_SERVICES = "disk", "process", "foreign"
+NO_CONTAINERS, NO_LIMITS = "containers", "limits"  # a host cannot start a container, or cannot apply its limits
 UNPROVEN, NOT_UNDONE = "unproven-fault", "active-fault"
 FAULT, START_CRASH, SLOW_MANAGER, SLOW_HARDWARE = "fault", "start-crash", "slow manager", "hardware"
 # A finding that names the families it affects: an error from Warren, or a profile stored by an earlier release.
@@ -96,6 +97,7 @@ CAUSES = (
     Cause(FULL_DISK, (SYMPTOM, "replies", "writes"), (ev.host_of("manager", "generator"),)),
     Cause(FULL_DISK, _NEED_WORKERS, (ev.host_of("worker", "other"),)),
     Cause(OWN_PROCESS, (HOLLOW,), (ev.has(SYMPTOM),)),
+    Cause(NO_LIMITS, (*_NEED_WORKERS, "containers")),
     Cause(FOREIGN_SERVICES, (SYMPTOM,)),
     Cause(NOT_UNDONE, (SYMPTOM,)),
     Cause(FAULT, (CONNECTION_ERRORS,), same_node=True),

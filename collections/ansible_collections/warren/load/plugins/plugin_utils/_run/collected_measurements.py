@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import
 from ansible_collections.warren.load.plugins.plugin_utils.results import fleet_stats, histories, model, process_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Record
 
-from . import abort, builds, faults, fold, node_starts, run_notes, sandbox_hosts
+from . import abort, builds, container_trial, faults, fold, node_starts, run_notes
 from .cleanup import retired_containers
 from .run import Run
 from .state import Result
@@ -25,6 +25,7 @@ from .worker_kinds import count_workers
 # The key under which the result of unlocking the cluster is stored. The space prevents a clash with a step's key.
 RELEASE = "claim release"
 ABORT = "aborted run"
+TRIAL = "container trial"
 cached = functools.cached_property
 
 
@@ -95,6 +96,8 @@ class Outcome:
         records = {"preflight": self._state.preflight, **self.step_records, "cleanup": cleanup}
         if cause := abort.record(self._run):
             records[ABORT] = cause
+        if failed_trial := container_trial.record(self._run):
+            records[TRIAL] = failed_trial
         return t.cast("dict[str, Record]", records | ({RELEASE: release} if release is not cleanup else {}))
 
     @overridable("load_results")
@@ -172,7 +175,7 @@ class Outcome:
             profiles_dir=str(run.profiles_dir),
         )
         folded = fold.fold(run.scenario["steps"], self.records, run.failures, observations)
-        folded["measurements"] |= node_starts.measurements(run) | sandbox_hosts.measurements(run)
+        folded["measurements"] |= node_starts.measurements(run) | container_trial.measurements(run)
         return folded
 
     @overridable("load_measurements")

@@ -160,10 +160,12 @@ def fold(
         for text in texts_at(record, "problems")
     }
     audit = {name: part for result in results.values() for name, part in (result.get("audit") or {}).items()}
+    worker_hosts = [host for host in observations.hosts if host["name"] in observations.workers]
     audits = {
         "managers": process_figures.disturbance(observations.resources),
         "test_bed": bed_failures.reported_failure(records.values())
         or bed_failures.find_failure(measurements, records.values(), observations.generator)
+        or bed_failures.unapplied_limits(measurements, worker_hosts)
         or next(fault_proof.failures(measurements), {}),
         "steps": {key: result["audit"] for key, result in separate_records.items() if result.get("audit")},
     }

@@ -16,13 +16,12 @@ from ansible_collections.warren.load.plugins.plugin_utils.deploy import sleep_im
 from ansible_collections.warren.load.plugins.plugin_utils.settings import sandbox_network
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import SLEEP_IMAGE
 
-from . import cluster_lookup
+from . import cluster_lookup, container_trial
 from .run import Run
 from .stage_host import Host, StageError, require_success
 from .state import Result
 
 STARTING_PLAYBOOKS = ("run", "cluster-up")
-TRIAL_PULL_TIMEOUT = 60.0
 SERIES = ("ab", "repeat", "qualify")  # each of their runs is a playbook of its own
 
 
@@ -54,35 +53,8 @@ def create(run: Run, host: Host) -> Result:
     arguments = {**_identity(run), **hosts, "range": network["range"], "containers": True}
     result = host.call("netns", arguments)
     if result.get("failed"):
-        run.state.container_trials[run.host] = str(result.get("msg"))
+        container_trial.record_missing_privilege(run, str(result.get("msg")))
     return {"changed": require_success(result).get("changed", False)}
-
-
-def needs_trial(run: Run) -> bool:
-    """Return whether the sandbox's hosts must run a container of its own image before they get a worker."""
-    settings = run.settings
-    has_own_image = Path(settings["image_archive"]) == _image(run)
-    return has_own_image and not (run.state.restores or run.check_mode)
-
-
-def try_container(run: Run, host: Host) -> None:
-    """Start a container without Warren, so that a worker's failure to do so cannot be the host's. Raises StageError."""
-    if not needs_trial(run):
-        return
-    result = host.call("containers", {"_try": run.settings["images"][0], "patience": TRIAL_PULL_TIMEOUT})
-    if result.get("failed"):
-        raise StageError(
-            f"This machine cannot start a container, even without Warren ({result.get('msg')}): use a VM or a "
-            "privileged container."
-        )
-    run.state.container_trials[run.host] = None
-
-
-def measurements(run: Run) -> Result:
-    """Return whether the sandbox's hosts ran a container without Warren, if that was tried."""
-    trials = list(run.state.container_trials.values())
-    error = next(filter(None, trials), None)
-    return {"container_trial": {"passed": error is None, "error": error}} if trials else {}
 
 
 def are_unused(run: Run) -> bool:

@@ -117,6 +117,13 @@ class MissingWorker(t.TypedDict):
     after_fault: bool  # whether it was to be restarted after a fault
 
 
+class Trial(t.TypedDict):
+    """Whether a host of the sandbox could run a container without Warren."""
+
+    error: str | None  # the words of containerd or the kernel, or None if the container started
+    obstacle: str | None  # what the machine lacks, as a sentence, if that is known
+
+
 class Job(t.TypedDict):
     """A module that runs in the background: its async job id, and the last profiling request forwarded for it."""
 
@@ -268,8 +275,7 @@ class State:
         self.missing_workers = FileMapping[MissingWorker](self.folder / Lifetime.CHECK / "missing-workers")
         self.start_crashes = FileMapping[Crash](self.folder / Lifetime.CHECK / "start-crashes")  # by node
         self.failed_joins = FileMapping[bool](self.folder / Lifetime.CHECK / "failed-joins")  # by manager
-        # By host of a sandbox with real workers: why it cannot run a container, or None if it has run one.
-        self.container_trials = FileMapping[str | None](self.folder / Lifetime.CHECK / "container-trials")
+        self.container_trials = FileMapping[Trial](self.folder / Lifetime.CHECK / "container-trials")  # by host
         # The folders `inspected`, `fault_support`, `generators`, `watched` and `collected` have one entry per host.
         # Inspection results are kept for the whole playbook, because hosts may be inspected before a run starts.
         self.inspected = FileMapping[Result](self.folder / Lifetime.PLAYBOOK / "inspected")

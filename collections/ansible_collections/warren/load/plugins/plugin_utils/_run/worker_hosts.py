@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.deploy.joins import Jo
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import rows_at, text_at, tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Process
 
-from . import node_starts, sandbox_hosts, watch
+from . import container_trial, node_starts, watch
 from .run import Run
 from .stage_host import Host, StageError
 from .state import MissingWorker, Result
@@ -138,8 +138,7 @@ def record_missing(run: Run, host: Host) -> None:
         unreachable=bool(result.get("unreached")),
         after_fault=run.state.restores,
     )
-    if sandbox_hosts.needs_trial(run) and run.host not in run.state.container_trials:
-        run.state.container_trials[run.host] = run.state.missing_workers[run.host]["reason"]
+    container_trial.record_failed_start(run, run.state.missing_workers[run.host]["reason"])
     node_starts.record_failure(run, host)
 
 

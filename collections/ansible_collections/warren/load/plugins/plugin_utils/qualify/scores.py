@@ -11,6 +11,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.api import known_defects as known
 from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import UPDATE
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
+from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import NO_LIMITS
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import miss_text
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import RunVerdict
 from ansible_collections.warren.load.plugins.plugin_utils.results.failed_starts import leading_objective
@@ -18,6 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     count_at,
     rows_at,
     text_at,
+    tree_at,
     value_at,
 )
 
@@ -67,9 +69,13 @@ class PartResult:
 
     @property
     def host_error(self) -> str | None:
-        """Why the machine could not run the containers of the part `worker`, or None."""
-        error = text_at(_measurements(self), "container_trial.error")
-        return error if error and self.name == WORKER else None
+        """What the machine is known to lack for the containers of the part `worker`, or None."""
+        if self.name != WORKER or self.run is None or self.verdict not in ("error", "invalid"):
+            return None
+        bed_failure = tree_at(self.run.document, "audit.test_bed")
+        if bed_failure:
+            return text_at(bed_failure, "failure") if bed_failure["kind"] == NO_LIMITS else None
+        return text_at(_measurements(self), "container_trial.error") or None
 
 
 @dataclasses.dataclass(frozen=True)

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decide whether the test bed broke: a disk filled up, or one of our own processes died. PRIVATE to the collection."""
+"""Decide whether the test bed broke: a disk filled up, one of our own processes died, or a host lacks a controller.
+
+PRIVATE to the collection.
+"""
 
 from __future__ import annotations
 
@@ -11,11 +14,15 @@ from collections.abc import Iterable, Mapping
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL
 from ansible_collections.warren.load.plugins.module_utils.node.state_folder import FULL_MB
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_evidence import Miss
-from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import FULL_DISK, OWN_PROCESS
+from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import (
+    FULL_DISK,
+    NO_LIMITS,
+    OWN_PROCESS,
+)
 from ansible_collections.warren.load.plugins.module_utils.objectives.causes import Causes
-from ansible_collections.warren.load.plugins.module_utils.units import truncate_list
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, truncate_list
 
-from .measurement import lookup, rows_at, text_at, tree_at, value_at
+from .measurement import lookup, rows_at, text_at, texts_at, tree_at, value_at
 from .model import Measurements
 
 
@@ -40,6 +47,25 @@ def find_failure(
     if disk_failure and process_failure:
         return disk_failure | {"also": process_failure}
     return disk_failure or process_failure
+
+
+def unapplied_limits(measurements: Measurements, worker_hosts: Iterable[Measurements]) -> Measurements:
+    """Return the failure of the test bed if containers did not start for lack of a cgroup controller, or else {}."""
+    reasons = [text_at(reason, "text") for reason in rows_at(measurements, "failed_starts.reasons")]
+    if not (reasons and lookup(measurements, "failed_starts.is_cause")):
+        return {}
+    for host in worker_hosts:
+        missing = texts_at(host, "_missing_controllers")
+        if all("cgroup" in reason and any(name in reason for name in missing) for reason in reasons):
+            return {
+                "kind": NO_LIMITS,
+                "failure": (
+                    f"the cgroups of {host['name']} have no controller for {all_of(missing)}, which the limits of "
+                    "Warren's containers need"
+                ),
+                "remedy": "Enable the controllers in /sys/fs/cgroup/cgroup.subtree_control, or use a VM.",
+            }
+    return {}
 
 
 def _full_disk(measurements: Measurements, records: Iterable[Mapping[str, object]], generator: str) -> Measurements:

@@ -4,13 +4,13 @@
 
 """The namespace hosts of a sandbox with real workers, with a host that only records the calls."""
 
-import contextlib
 from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils._run import sandbox_hosts, worker_hosts
+from ansible_collections.warren.load.plugins.plugin_utils._run import container_trial, sandbox_hosts, worker_hosts
 from ansible_collections.warren.load.plugins.plugin_utils._run.stage_host import StageError
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at
 from ansible_collections.warren.load.tests.support.runs import FakeHost
 
 LOCKED = {"load_lock": {"note": ""}}
@@ -71,21 +71,52 @@ def test_a_run_removes_only_hosts_that_are_locked_and_not_kept(sandbox, facts, n
     assert sandbox_hosts.are_unused(made) == unused
 
 
-@pytest.mark.parametrize("failed", [False, True])
-def test_a_container_of_our_own_tells_the_host_from_the_build(sandbox, failed):
+def trial(made):
+    """Return whether the trial passed, the known obstacle, and the failure of the test bed."""
+    measured = container_trial.measurements(made)["container_trial"]
+    return measured["passed"], measured["error"] or "", text_at(container_trial.record(made), "audit.test_bed.failure")
+
+
+def test_a_worker_s_failure_after_a_good_trial_is_not_the_host_s(sandbox):
     made, host = sandbox()
-    host.answers["containers"] = {"failed": failed, "msg": "runc create failed"}
-    with pytest.raises(StageError, match="even without Warren") if failed else contextlib.nullcontext():
-        sandbox_hosts.try_container(made, host)
+    container_trial.start(made, host)
     worker_hosts.record_missing(made, host)
-    assert sandbox_hosts.measurements(made)["container_trial"]["passed"] is not failed
+    assert trial(made) == (True, "", "")
 
 
-def test_hosts_that_cannot_be_created_are_the_machine_s_fault(sandbox):
+@pytest.mark.parametrize(
+    ("error", "has_overlay", "obstacle"),
+    [
+        ("runc create failed: unable to apply caps: operation not permitted", True, "lacks a privilege"),
+        ('runtime "io.containerd.runc.v2" binary not installed "containerd-shim-runc-v2"', True, "is missing"),
+        ("failed to mount rootfs component: no such device", False, "cannot mount an overlay"),
+        ("failed to mount rootfs component: invalid argument", True, None),
+        ("openat2 /sys/fs/cgroup/warren/trial/cpu.weight: no such file or directory", True, None),
+        ('exec: "/bin/sh": permission denied', True, None),
+        ("containerd did not answer within 30 s", True, None),
+    ],
+)
+def test_only_a_known_obstacle_excuses_a_failed_trial(sandbox, monkeypatch, error, has_overlay, obstacle):
+    monkeypatch.setattr(container_trial.namespaces, "can_mount_overlay", lambda *_, **__: has_overlay)
     made, host = sandbox()
-    host.answers["netns"] = {"failed": True, "msg": "Operation not permitted."}
+    host.answers["containers"] = {"failed": True, "msg": error}
+    with pytest.raises(StageError, match=obstacle or "even without Warren"):
+        container_trial.start(made, host)
+    worker_hosts.record_missing(made, host)
+    passed, known, bed_failure = trial(made)
+    assert (passed, bool(known), error in bed_failure) == (False, bool(obstacle), not obstacle)
+
+
+def test_a_containerd_that_does_not_start_makes_the_run_invalid(sandbox):
+    made, host = sandbox({"ansible_failed_result": {"msg": "containerd exited with code 1."}})
+    worker_hosts.record_missing(made, host)
+    assert trial(made) == (False, "", f"{container_trial._FAILURE}: containerd exited with code 1")
+
+
+@pytest.mark.parametrize(("error", "is_known"), [("unshare: Operation not permitted", True), ("Bad range", False)])
+def test_hosts_that_cannot_be_created_are_excused_only_by_a_missing_privilege(sandbox, error, is_known):
+    made, host = sandbox()
+    host.answers["netns"] = {"failed": True, "msg": error}
     with pytest.raises(StageError):
         sandbox_hosts.create(made, host)
-    assert sandbox_hosts.measurements(made) == {
-        "container_trial": {"passed": False, "error": "Operation not permitted."}
-    }
+    assert (error in text_at(container_trial.measurements(made), "container_trial.error")) == is_known

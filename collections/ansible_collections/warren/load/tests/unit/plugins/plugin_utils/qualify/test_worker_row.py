@@ -60,6 +60,16 @@ def test_a_machine_that_cannot_start_a_container_leaves_the_row_untested(stored,
     assert (stored.row("worker").reason == "this machine cannot: use a VM") == is_green
 
 
+@pytest.mark.parametrize(("kind", "verdict"), [("containers", "invalid"), ("limits", "pass")])
+def test_only_a_missing_controller_leaves_an_invalid_part_untested(stored, kind, verdict):
+    run = stored.runs["worker"]
+    run["audit"]["test_bed"] = {"kind": kind, "failure": "the words of containerd", "remedy": ""}
+    run["judgement"].update(verdict="invalid", green=False, objectives=[])
+    card = stored.card()
+    assert (card.verdict, stored.row("worker").state) == (verdict, "not tested")
+    assert "words of containerd" in (card.problems[0].title if card.problems else stored.row("worker").reason)
+
+
 def test_where_all_workers_are_real_the_part_services_fills_the_row(stored):
     keep_only(stored, "services", only="services")
     stored.runs["services"]["run"]["marks"] = []

@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import a
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
 from ansible_collections.warren.load.plugins.plugin_utils.report.terminal_summary import summary
-from ansible_collections.warren.load.plugins.plugin_utils.results.bed_failures import find_failure
+from ansible_collections.warren.load.plugins.plugin_utils.results.bed_failures import find_failure, unapplied_limits
 from ansible_collections.warren.load.tests.support.searches import objectives
 
 FULL = {"managers": [{"host": "edge-1", "disk": {"free": {"value": 0.0}}}]}
@@ -56,3 +56,19 @@ def test_the_exit_of_hollow_workers_does_not_excuse_wrong_replies(small):
 )
 def test_what_a_fault_or_warren_itself_did_is_no_failure_of_the_test_bed(measured, records, kind):
     assert find_failure(measured, records).get("kind") == kind
+
+
+@pytest.mark.parametrize(
+    ("reason", "missing", "is_excused"),
+    [
+        ("openat2 /sys/fs/cgroup/warren/<id>/cpu.weight: no such file or directory", ["cpu"], True),
+        ("cannot set memory limit: container could not join or create cgroup", ["memory"], True),
+        ("openat2 /sys/fs/cgroup/warren/<id>/cpu.weight: no such file or directory", ["memory"], False),
+        ('failed to write "5": /sys/fs/cgroup/warren/<id>/cpu.max: invalid argument', [], False),
+        ("failed to create task: out of memory", ["cpu", "memory"], False),
+    ],
+)
+def test_a_missing_controller_excuses_only_failures_on_its_limits(reason, missing, is_excused):
+    measurements = {"failed_starts": {"is_cause": True, "reasons": [{"text": reason}]}}
+    failure = unapplied_limits(measurements, [{"name": "worker-1", "_missing_controllers": missing}])
+    assert bool(failure) == is_excused
