@@ -7,7 +7,7 @@ import subprocess
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
-TOOLS = ("bash", "dirname", "getconf", "grep", "head", "rm", "sed", "tail", "uname")
+TOOLS = ("bash", "dirname", "grep", "head", "rm", "sed", "tail", "uname")
 # Like the real one, it installs nothing if it refuses one package, and removes a conflicting one unless forbidden to.
 APT_GET = """
 case " $* " in *" install "*) ;; *) exit 0;; esac
@@ -22,6 +22,7 @@ case " $* " in *" --simulate "*) ;; *) echo "$*" >>installed;; esac
 STAND_INS = {
     "apt-get": APT_GET,
     "dpkg-query": 'case " $ABSENT " in *" $3 "*) exit 1;; esac; echo install ok installed',
+    "getconf": "echo 2",
     "id": "echo 0",
     "make": "",
     "timeout": 'shift; exec "$@"',
