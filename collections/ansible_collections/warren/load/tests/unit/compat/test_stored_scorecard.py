@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.warren.load.plugins.action import _series
 from ansible_collections.warren.load.plugins.plugin_utils.qualify import parts
 from ansible_collections.warren.load.plugins.plugin_utils.series import launch
-from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss
+from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss, sandbox_network
 from ansible_collections.warren.load.tests.support.runs import make_run
 from ansible_collections.warren.load.tests.support.stored_runs import UNPACKED
 
@@ -22,7 +22,7 @@ from .reading import REPORTS, act, outcomes, read_json
 PROGRAM = b"/warren.v1.WarrenAPI/ListContainers /warren.v1.WarrenAPI/UpdateServiceImage"
 
 
-@pytest.fixture(params=["0922d231", "88da1aad"])
+@pytest.fixture(params=["0922d231", "88da1aad", "3c4ad4de"])
 def stored(request):
     (folder,) = (UNPACKED / request.param / "series").iterdir()
     return folder
@@ -32,6 +32,7 @@ def stored(request):
 def series(stored, tmp_path, monkeypatch):
     """A copy of the series without its reports, for a stand-in of its program."""
     monkeypatch.setattr(power_loss, "machine_obstacle", lambda: None)
+    monkeypatch.setattr(sandbox_network, "machine_obstacle", lambda: None)
     monkeypatch.setattr(parts, "_cut_obstacle", lambda: "")
     monkeypatch.setattr(launch.Supervisors, "start", Mock(side_effect=AssertionError("a part was started")))
     folder = shutil.copytree(stored, tmp_path / "results" / stored.name, ignore=shutil.ignore_patterns(*REPORTS))
@@ -58,6 +59,6 @@ def test_resuming_it_starts_no_part_and_gives_the_same_rows(series, stored, tmp_
     for key in ("verdict", "green", "known_defects", "warnings", "parts"):
         assert key not in stored_summary or summary[key] == stored_summary[key]
     states = {row["id"]: row["state"] for row in summary["rows"]}
-    assert {row["id"]: row["state"] for row in stored_summary["rows"]}.items() <= states.items()
-    assert states["races"] == "not tested"
+    stored_states = {row["id"]: row["state"] for row in stored_summary["rows"]}
+    assert ({"races": "not tested"} | stored_states).items() <= states.items()
     assert set(outcomes(stored)) <= set(outcomes(series))
