@@ -1,7 +1,7 @@
 ---
 # Private. Checks the run's preconditions before anything is changed, and locks the cluster.
 - name: Start a new run
-  hosts: all:localhost
+  hosts: "{{ query('warren.load._play_hosts') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [always]
@@ -15,12 +15,18 @@
       run_once: true
       when: not ansible_check_mode
 
+    - name: Evaluate the settings
+      warren.load._evaluate:
+      register: _load_evaluated
+      run_once: true
+      no_log: true
+
     - name: Replace the results of the previous run
       run_once: true
       block:
         - name: Check that no option leaves out the load
           warren.load.new_run:
-            results_dir: "{{ lookup('warren.load._setting', 'results_dir', new_run=true) | default(omit, true) }}"
+            results_dir: "{{ lookup('warren.load._setting', 'results_dir') | default(omit, true) }}"
         - &begin_junit
           name: Write a pending JUnit report
           warren.load._begin_junit:
@@ -34,7 +40,7 @@
 
 - name: Check the settings
   ansible.builtin.import_playbook: settings.yml
-  vars: {settings_playbook: run}
+  vars: {settings_playbook: run, cluster_evaluated: true}
 
 - name: Check the run
   hosts: generators[0]

@@ -3,7 +3,7 @@
 - name: Check the inventory
   # With --limit and an empty inventory no task would run, and Ansible would exit with 0.
   hosts: >-
-    {{ 'all:localhost' if groups['all'] or 'localhost' in ansible_limit | default('localhost')
+    {{ query('warren.load._play_hosts') if groups['all'] or 'localhost' in ansible_limit | default('localhost')
        else undef(hint='The inventory has no hosts, so --limit matches nothing: correct -i, or leave out --limit.') }}
   strategy: ansible.builtin.linear
   gather_facts: false

@@ -13,9 +13,14 @@
         data:
           warren_load: {verdict: error, green: false, results: ""}
 
+    - name: Evaluate the settings
+      warren.load._evaluate:
+      register: _load_evaluated
+      no_log: true
+
     - name: Write a pending JUnit report
       warren.load._begin_junit:
-        results_dir: "{{ lookup('warren.load._setting', 'results_dir', new_run=true) | default(omit, true) }}"
+        results_dir: "{{ lookup('warren.load._setting', 'results_dir') | default(omit, true) }}"
       register: load_junit
 
     - name: Check the options
@@ -41,6 +46,7 @@
   ansible.builtin.import_playbook: settings.yml
   vars:
     settings_playbook: "{{ load_series | default('repeat') }}"
+    cluster_evaluated: true
 
 - name: Look for a running cluster
   hosts: "{{ groups['managers'] | default([]) }}"

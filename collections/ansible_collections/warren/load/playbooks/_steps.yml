@@ -22,8 +22,8 @@
 # The free strategy keeps the companions and the other generators from waiting for each other.
 - name: Run the steps
   hosts: >-
-    {{ (groups['generators'] | default([]))[:1] + groups['warren_load_companions'] | default([]) + groups['warren_load_sharers'] | default([])
-       + groups['warren_load_standby'] | default([]) }}
+    {{ query('warren.load._play_hosts', among=(groups['generators'] | default([]))[:1] + groups['warren_load_companions'] | default([])
+       + groups['warren_load_sharers'] | default([]) + groups['warren_load_standby'] | default([])) }}
   strategy: "ansible.builtin.{{ 'free' if 'warren_load_companions' in groups or 'warren_load_sharers' in groups else 'linear' }}"
   gather_facts: false
   tags: [load]

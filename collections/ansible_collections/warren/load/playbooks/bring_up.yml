@@ -272,7 +272,7 @@
         bring_up_cluster.hollow_workers == 0 or inventory_hostname not in bring_up_cluster.fleet_hosts + [bring_up_cluster.generator]
         or (ansible_check_mode and bring_up_run | default(false)) or not bring_up_wanted
         or bring_up_restore | default(false) and bring_up_fleet_leaves
-        or groups['all'] | map('extract', hostvars) | selectattr('bring_up_trouble', 'defined') | list | length > 0
+        or lookup('warren.load._run', 'hosts_in_use') | map('extract', hostvars) | selectattr('bring_up_trouble', 'defined') | list | length > 0
 
     # Keep the running hollow workers only with a single manager. With several, the leader may have changed, and the workers must follow it.
     - name: Keep hollow workers that cluster-up started

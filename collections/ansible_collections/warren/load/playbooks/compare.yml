@@ -23,7 +23,7 @@
         base: "{{ [query('warren.load._argument', 'base') | first | default('previous', true)] | flatten | join(',') }}"
         new: "{{ [query('warren.load._argument', 'new') | first | default('latest', true)] | flatten | join(',') }}"
         threshold: "{{ query('warren.load._argument', 'threshold') | first | default(omit) }}"
-        results_dir: "{{ warren_load_results_dir | default(omit, true) }}"
+        results_dir: "{{ lookup('warren.load._setting', 'results_dir') | default(omit, true) }}"
       register: compare_made
       changed_when: false
 

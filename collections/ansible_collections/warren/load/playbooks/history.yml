@@ -20,7 +20,7 @@
 
     - name: Find the change points and write the page and the exports
       warren.load.history:
-        results_dir: "{{ warren_load_results_dir | default(omit, true) }}"
+        results_dir: "{{ lookup('warren.load._setting', 'results_dir') | default(omit, true) }}"
         gate: "{{ query('warren.load._argument', 'gate') | first | default(omit) }}"
         accept: "{{ query('warren.load._argument', 'accept') | first | default(omit) }}"
       register: history_made

@@ -21,7 +21,7 @@
     - name: Write the reports
       warren.load.render:
         run: "{{ query('warren.load._argument', 'run') | first | default('latest', true) }}"
-        results_dir: "{{ warren_load_results_dir | default(omit, true) }}"
+        results_dir: "{{ lookup('warren.load._setting', 'results_dir') | default(omit, true) }}"
       register: report_made
       # The generator is contacted only to fetch the data that a killed run left there.
       delegate_to: "{{ report_generator }}"

@@ -27,6 +27,7 @@
         ansible_become: false
         ansible_python_interpreter: "{{ ansible_playbook_python }}"
         warren_load_sandbox: true
+        _load_added: true
       changed_when: false
       loop: [1, 2, 3, 4, 5]
       loop_control: {label: "manager-{{ item }}"}
@@ -40,6 +41,7 @@
         ansible_become: false
         ansible_python_interpreter: "{{ ansible_playbook_python }}"
         warren_load_sandbox: "{{ warren_load_sandbox | default(false) }}"
+        _load_added: true
       changed_when: false
       when: groups['generators'] | default([]) | length == 0
 
@@ -68,6 +70,7 @@
         ansible_python_interpreter: "{{ ansible_playbook_python }}"
         warren_load_sandbox: true
         cluster_sandbox_range: "{{ item.range }}"
+        _load_added: true
       changed_when: false
       loop: "{{ lookup('warren.load._run', 'sandbox_hosts') }}"
       loop_control: {label: "{{ item.name }}"}
@@ -78,7 +81,7 @@
         rolespec_validate: false
 
 - name: Check which hosts take part
-  hosts: all:localhost
+  hosts: "{{ query('warren.load._play_hosts') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [always]

@@ -34,7 +34,12 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings import (
     sandbox_network,
     unused,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import (
+    PER_NODE_SETTINGS,
+    PREFIX,
+    SETTINGS,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.settings.evaluation import Values
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import HOLLOW_GROUP, abbreviate_names
 from ansible_collections.warren.load.plugins.plugin_utils.settings.mistyped import Problem, setting_of
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import (
@@ -93,7 +98,8 @@ class _Check:
             host: ansible_compat.raw_host_vars(magic_variables(variables)["hostvars"], host)
             for host in [*hosts, "localhost"]
         }
-        self.hosts = {host: host_settings(*raw_vars) for host, raw_vars in self.raw.items()}
+        evaluated = Values.of(variables)
+        self.hosts = {host: host_settings(*raw_vars, evaluated) for host, raw_vars in self.raw.items()}
 
     def problems(self, valid: bool) -> list[Problem]:
         """Return all errors and warnings about the settings.
@@ -155,9 +161,7 @@ class _Check:
             public = Public(
                 {name: value for name, value in values.items() if name not in self.typed}, known_setting_names()
             )
-            for name in (
-                settings.keys() & set(self.used) & (unused.ALL if host == self.reader else unused.PER_NODE_SETTINGS)
-            ):
+            for name in settings.keys() & set(self.used) & (unused.ALL if host == self.reader else PER_NODE_SETTINGS):
                 public.get(name)
             for error in sorted(public.errors):
                 errors.setdefault(error, []).append(host)

@@ -398,7 +398,6 @@ def _launcher(
     variables: dict[str, object],
 ) -> Iterator[Launcher]:
     """Store and lock a series, and yield the launcher for its runs."""
-    arguments, inherited = (children.arguments, children.variables) if children else ([], {})
     disposable = cluster["sandbox"] and not (cluster["kept_nodes"] or cluster["_network"]["kept"])
     if not cluster["resume"]:
         series.save()
@@ -410,12 +409,10 @@ def _launcher(
         Supervisors[Progress]() as supervisors,
     ):
         own_cluster = series.kind != "repeat" or disposable
-        launcher = Launcher(
-            playbook, series.folder, arguments, inherited | variables, own_cluster, display, lock, supervisors
-        )
+        jobs = children.jobs if children else None
         farewell = f"interrupted. The cleanup is still running, and writes to {display_path(series.folder / 'logs')}"
         with display.unless_completed(farewell) if series.method != SIDE_BY_SIDE else contextlib.nullcontext():
-            yield dataclasses.replace(launcher, inventory=children.inventory if children else "")
+            yield Launcher(playbook, series.folder, jobs, variables, own_cluster, display, lock, supervisors)
 
 
 @contextlib.contextmanager

@@ -9,10 +9,13 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from ansible.errors import AnsibleUndefinedVariable
+from ansible.errors import AnsibleUndefinedVariable, AnsibleValueOmittedError
 from ansible.plugins.action import add_host
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import raw_host_vars
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX
+from ansible_collections.warren.load.plugins.plugin_utils.settings.evaluation import Values
 
 SPEC = documented_spec(__name__)
 # These variables are copied from the original host to its alias, along with connection, shell and become variables.
@@ -24,7 +27,7 @@ COPIED_VARIABLES = (
     "ansible_python_interpreter",
     "cluster_login",
 )
-PREFIXES = ("ansible_become", "ansible_shell_", "ansible_ssh_", "warren_load_")
+PREFIXES = ("ansible_become", "ansible_shell_", "ansible_ssh_", PREFIX)
 
 
 class ActionModule(add_host.ActionModule):
@@ -33,12 +36,16 @@ class ActionModule(add_host.ActionModule):
         task_vars = task_vars or {}
         options = self.validate_argument_spec(argument_spec=SPEC)[1]
         host = task_vars["inventory_hostname"]
-        host_vars, names_to_copy = task_vars["hostvars"][host], {*COPIED_VARIABLES, *self._connection_variable_names()}
+        names_to_copy = {*COPIED_VARIABLES, *self._connection_variable_names()}
+        raw, template = raw_host_vars(task_vars["hostvars"], host)
+        evaluated = Values.of(task_vars)
         copied = {"ansible_host": host}
-        for name in host_vars:
+        for name in raw:
             if name in names_to_copy or name.startswith(PREFIXES):
-                with contextlib.suppress(AnsibleUndefinedVariable):
-                    copied[name] = host_vars[name]
+                with contextlib.suppress(AnsibleUndefinedVariable, AnsibleValueOmittedError):
+                    copied[name] = (
+                        evaluated.get(name, raw, template) if name.startswith(PREFIX) else template(raw[name])
+                    )
         self._task.args = {**copied, **options["variables"], "name": options["name"], "groups": options["groups"]}
         return dict(super().run(tmp, task_vars))
 

@@ -10,6 +10,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import results_home
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import generator_of
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import callback_writes
@@ -32,7 +33,8 @@ def skipped_load_error(variables: t.Mapping[str, t.Any], tag: str) -> str:
         )
     limit = variables.get("ansible_limit")
     generators = (variables.get("groups") or {}).get("generators") or []
-    generator_in_play = generators[0] in variables.get("ansible_play_hosts_all", []) if generators else False
+    # Without a generator in the inventory, a play on localhost adds one.
+    generator_in_play = generator_of(variables) in variables.get("ansible_play_hosts_all", [])
     if limit and not generator_in_play and "all" not in str(limit).split(","):
         host_note = f", {generators[0]}" if generators else ""
         return (

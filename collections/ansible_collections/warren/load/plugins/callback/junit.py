@@ -72,6 +72,7 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat, shell
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import results_home
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import generator_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASE_OF_MODULE
 from ansible_collections.warren.load.plugins.plugin_utils._run.state import PhaseLog, State
 from ansible_collections.warren.load.plugins.plugin_utils.actions.delegation import host_of
@@ -94,6 +95,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.model import Ca
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes, sudo_owner
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import SecretCollector, masked_verdict
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, load, run_folder
+from ansible_collections.warren.load.plugins.plugin_utils.settings.evaluation import Values, is_template
 
 PHASE_OF = {
     **PHASE_OF_MODULE,
@@ -113,6 +115,7 @@ PHASE_OF = {
 
 PHASES_OF_EVERY_RUN = ("preflight", "plan", "cleanup", "resources", "judge", "report")
 LOAD_ROLE = "warren.load.load"
+RESULTS_DIR = "warren_load_results_dir"
 _VERDICT_ACTIONS = ("ansible.builtin.fail", "ansible.builtin.assert", "fail", "assert", "_fail")
 _MASKED = "$REDACTED$"  # the placeholder that ansible-core 2.22 puts in task results in place of vaulted values
 _MAX_TEXT_LENGTH = 10_000  # maximum characters of a test case's message or details
@@ -140,7 +143,6 @@ class CallbackModule(CallbackBase):
         self._is_load_test = False
         self._secrets = SecretCollector()
         self._recorded_logs: dict[str, PhaseLog] = {}
-        self._default_path_checked = False
 
     # Each hook below catches its own exceptions; otherwise Ansible would only warn, and the report would be lost.
 
@@ -203,20 +205,23 @@ class CallbackModule(CallbackBase):
 
     def _on_task_start(self, host: t.Any, task: t.Any) -> None:
         self._task_start_times[ansible_compat.task_id(task), host.get_name()] = time.monotonic()
-        self._set_default_path(host)
+        self._set_default_path(can_wait=True)
 
-    def _set_default_path(self, host: t.Any = None) -> None:
-        """Set the default report path from warren_load_results_dir. Runs once, at the first task or at the end."""
-        if self._default_path_checked or self._play is None:
+    def _set_default_path(self, *, can_wait: bool = False) -> None:
+        """Set the default report path from warren_load_results_dir, once.
+
+        With ``can_wait``, a template is left for later if the run has not evaluated it yet.
+        """
+        if self._path or not self._is_load_test or self._play is None:
             return
-        self._default_path_checked = True
-        if self._is_load_test and not self._path:
-            host = host or ansible_compat.first_host(self._play)  # its group variables may set the results folder
-            variables = ansible_compat.play_variables(self._play, host=host)
-            templar = ansible_compat.play_templar(self._play, variables)
-            folder = str(templar.template(variables.get("warren_load_results_dir")) or results_home())
-            self._path = os.path.join(folder, "junit.xml")
-            self._write()
+        generator = generator_of(ansible_compat.play_variables(self._play))
+        variables = {RESULTS_DIR: "", **ansible_compat.variables_of_host(self._play, generator)}
+        templar, values = ansible_compat.play_templar(self._play, variables), Values.of(variables)
+        if can_wait and is_template(templar, variables[RESULTS_DIR]) and not values.key_for(RESULTS_DIR, variables):
+            return
+        folder = values.get(RESULTS_DIR, variables, templar.template) or results_home()
+        self._path = os.path.join(str(folder), "junit.xml")
+        self._write()
 
     def _masked_result(self, result: t.Any) -> dict[str, t.Any]:
         """Return the task result with secrets masked. Call it before shortening text, which could split a secret."""
@@ -297,6 +302,7 @@ class CallbackModule(CallbackBase):
     def _on_playbook_end(self, stats: t.Any) -> None:
         if self._playbook_case is None:
             return
+        self._set_default_path()
         summaries = {host: stats.summarize(host) for host in stats.processed}
         failed_hosts = [
             host for host, counts in summaries.items() if counts.get("failures") or counts.get("unreachable")
@@ -306,7 +312,6 @@ class CallbackModule(CallbackBase):
             self._playbook_case.kind = "failed"
             self._playbook_case.message = f"Failed on {', '.join(sorted(failed_hosts))}."
         elif self._is_load_test and self._green is None and not has_red_case:
-            self._set_default_path()
             self._playbook_case.kind, self._playbook_case.message = "no-verdict", _no_verdict_message()
         else:
             self._playbook_case.state, self._playbook_case.kind, self._playbook_case.message = "passed", "", ""

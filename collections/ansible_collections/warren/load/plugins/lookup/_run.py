@@ -61,6 +61,7 @@ def _free_port_base(run: Run) -> int:
 
 VALUES: dict[str, Callable[[Run], object]] = {
     # Lookups that return the hosts for the `load` role's plays and loops.
+    "hosts_in_use": lambda run: run.variables.hosts_in_use(),
     "generators_to_prepare": lambda run: run.state.generators_to_prepare,
     "hosts_to_survey": lambda run: run.state.hosts_to_survey,
     "hosts_to_replace": survey.hosts_to_replace,

@@ -19,10 +19,6 @@ options:
     type: list
     elements: str
     required: true
-  new_run:
-    description: Whether a run begins, so that all settings are evaluated again.
-    type: bool
-    default: false
 """
 
 EXAMPLES = r"""
@@ -47,10 +43,6 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations 
 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[object]:
-        self.set_options(direct=kwargs)
-        if self.get_option("new_run"):
-            evaluation.forget()
-        task_vars, names = variables or {}, [PREFIX + term for term in terms]
-        return [
-            evaluation.evaluate(name, task_vars, self._templar.template) if name in task_vars else "" for name in names
-        ]
+        scope = variables or {}
+        values, names = evaluation.Values.of(scope), [PREFIX + term for term in terms]
+        return [values.get(name, scope, self._templar.template) if name in scope else "" for name in names]

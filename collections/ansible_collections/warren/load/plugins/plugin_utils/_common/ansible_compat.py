@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The parts of Ansible that we use although they are not its public API. PRIVATE to the collection.
 
-test_ansible_compat.py fails if any other file uses Ansible's internals. Each use here either falls back or raises
-UnsupportedAnsibleError, so the internals are imported only where they are used. Review this file for each new
-ansible-core release, and then raise NEWEST_TESTED.
+test_ansible_compat.py fails if any file but this one and ansible_state.py uses Ansible's internals. Each use either
+falls back or raises UnsupportedAnsibleError, so the internals are imported only where they are used. Review both files
+for each new ansible-core release, and then raise NEWEST_TESTED.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ import typing as t
 from collections.abc import Callable, Iterable, Iterator, Mapping
 
 from ansible import constants, context
-from ansible.errors import AnsibleError
+from ansible.errors import AnsibleError, AnsibleValueOmittedError
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import module_loader
 from ansible.release import __version__ as ansible_version
@@ -39,7 +39,6 @@ from .variables import Variables
 if t.TYPE_CHECKING:
     from ansible.executor import stats, task_result
     from ansible.inventory import data
-    from ansible.inventory.host import Host
     from ansible.parsing import dataloader
     from ansible.playbook import Playbook
     from ansible.playbook import play as plays
@@ -103,7 +102,7 @@ def version_warnings() -> list[str]:
 
 
 @contextlib.contextmanager
-def _needed_to(purpose: str) -> Iterator[None]:
+def needed_to(purpose: str) -> Iterator[None]:
     """Turn an error from a changed private API into UnsupportedAnsibleError, which names ``purpose``."""
     try:
         yield
@@ -115,14 +114,14 @@ def _needed_to(purpose: str) -> Iterator[None]:
 
 def check_action_api(action: ActionBase) -> None:
     """Raise UnsupportedAnsibleError now, rather than an AttributeError after hosts have been changed."""
-    with _needed_to("run commands on hosts"):
+    with needed_to("run commands on hosts"):
         operator.attrgetter(*ACTION_METHODS)(ActionBase)
         operator.attrgetter("quote", "join_path")(action._connection._shell)
 
 
 def action_arguments(parent: ActionBase, task: Task) -> dict[str, t.Any]:
     """Return the constructor's arguments for an action plugin that runs ``task`` over the connection of ``parent``."""
-    with _needed_to("call one action plugin from another"):
+    with needed_to("call one action plugin from another"):
         arguments = {
             "task": task,
             "connection": parent._connection,
@@ -139,7 +138,7 @@ def action_arguments(parent: ActionBase, task: Task) -> dict[str, t.Any]:
 @contextlib.contextmanager
 def shell_executable(action: ActionBase) -> Iterator[str]:
     """Yield the shell for a host's commands. Restore it afterwards, or Ansible would keep a command's override."""
-    with _needed_to("run commands on hosts"):
+    with needed_to("run commands on hosts"):
         shell = action._connection._shell
     original_executable = getattr(shell, "executable", None)
     try:
@@ -155,7 +154,7 @@ def shell_executable(action: ActionBase) -> Iterator[str]:
 @contextlib.contextmanager
 def unlogged_output(action: ActionBase) -> Iterator[None]:
     """Stop the connection from printing the output of commands, which ssh does with -vvv."""
-    with _needed_to("keep a copied file out of the log"):
+    with needed_to("keep a copied file out of the log"):
         options = action._connection._play_context
         original_no_log, options.no_log = options.no_log, True
     try:
@@ -298,7 +297,7 @@ def raw_host_vars(hostvars: Mapping[str, Variables], host: str) -> tuple[Variabl
     """
     if isinstance(hostvars, dict):
         return hostvars[host], lambda value: value
-    with _needed_to("read the variables of hosts"):
+    with needed_to("read the variables of hosts"):
         hosts = t.cast("HostVars", hostvars)
         raw = hosts.raw_get(host)
         return raw, Templar(loader=hosts._loader, variables={**raw, "hostvars": hosts}).template
@@ -308,7 +307,7 @@ def inventory_variables(hostvars: Mapping[str, Variables], host: str) -> dict[st
     """Return a host's untemplated variables, without those from -e, set_fact and include_vars."""
     raw, excluded_names = raw_host_vars(hostvars, host)[0], set[str]()
     if not isinstance(hostvars, dict):
-        with _needed_to("tell a playbook's arguments from the inventory's variables"):
+        with needed_to("tell a playbook's arguments from the inventory's variables"):
             manager = t.cast("HostVars", hostvars)._variable_manager
             excluded_names = {
                 *manager.extra_vars,
@@ -318,9 +317,41 @@ def inventory_variables(hostvars: Mapping[str, Variables], host: str) -> dict[st
     return {name: raw[name] for name in raw if name not in excluded_names}
 
 
+def unless_omitted(template: Callable[[object], object], value: object, default: object = None) -> object:
+    """Template a value. Return ``default`` if the result is `omit`, which Ansible takes for a value that is not set."""
+    try:
+        return template(value)
+    except AnsibleValueOmittedError:
+        return default
+
+
+def set_facts_of(hostvars: Mapping[str, Variables], host: str) -> Variables:
+    """Return what a host has registered or got from set_fact, without loading its other variables."""
+    if isinstance(hostvars, dict):
+        return hostvars.get(host, {})
+    with needed_to("read the variables of hosts"):
+        return t.cast("HostVars", hostvars)._variable_manager._nonpersistent_fact_cache.get(host, {})
+
+
+def exempt_from_limit(hostvars: Mapping[str, Variables], marker: str) -> None:
+    """Keep --limit from excluding the hosts that have the variable ``marker``. This works only in the main process."""
+    with needed_to("add hosts despite --limit"):
+        inventory = t.cast("HostVars", hostvars)._inventory
+        marked = {name for name, host in inventory.hosts.items() if marker in host.vars}
+
+        def included() -> list[str]:
+            return [host.name for host in inventory.get_hosts("all:localhost", ignore_restrictions=True)]
+
+        before = included()
+        if excluded := sorted(marked.difference(before)):
+            inventory.subset([*inventory._subset, *excluded])
+        if not marked.issubset(included()):  # patterns with ! or & override names
+            inventory.subset([*before, *excluded])
+
+
 def variables_beside(hostvars: Mapping[str, Variables], host: str, folder: str) -> Variables:
     """Return the untemplated variables that a host would have in a play of a playbook in ``folder``."""
-    with _needed_to("read the variables beside a playbook"):
+    with needed_to("read the variables beside a playbook"):
         hosts = t.cast("HostVars", hostvars)
         own_folder = hosts._loader.get_basedir()
         hosts._loader.set_basedir(folder)
@@ -332,24 +363,24 @@ def variables_beside(hostvars: Mapping[str, Variables], host: str, folder: str) 
 
 def vars_of_play(task: Task) -> dict[str, object]:
     """Return the untemplated `vars` of a task's play, with those of the imports that led to it."""
-    with _needed_to("read the variables of a play"):
+    with needed_to("read the variables of a play"):
         return dict(task.get_play().get_vars())
 
 
 def play_variables(play: Play, **scope: t.Any) -> dict[str, t.Any]:
     """Return the untemplated variables of a play. ``scope`` may name a ``host`` and a ``task``."""
-    with _needed_to("read the variables of a play"):
+    with needed_to("read the variables of a play"):
         return play.get_variable_manager().get_vars(play=play, **scope)
 
 
 def play_templar(play: Play, variables: dict[str, t.Any]) -> Templar:
-    with _needed_to("read the variables of a play"):
+    with needed_to("read the variables of a play"):
         return Templar(loader=play.get_loader(), variables=variables)
 
 
 def load_extra_vars(loader: DataLoader | None = None) -> dict[str, t.Any]:
     """Return the variables given with -e. A playbook has read them at its start, and then no ``loader`` is needed."""
-    with _needed_to("read the variables given with -e"):
+    with needed_to("read the variables given with -e"):
         from ansible.parsing.dataloader import DataLoader as AnsibleLoader
         from ansible.utils.vars import load_extra_vars as load
 
@@ -358,7 +389,7 @@ def load_extra_vars(loader: DataLoader | None = None) -> dict[str, t.Any]:
 
 def split_args(option: str) -> list[str]:
     """Split the value of an -e option into words, as Ansible does."""
-    with _needed_to("read the variables given with -e"):
+    with needed_to("read the variables given with -e"):
         from ansible.parsing.splitter import split_args as split
 
         return split(option)
@@ -366,7 +397,7 @@ def split_args(option: str) -> list[str]:
 
 def parse_kv(option: str) -> dict[str, str]:
     """Return the variables of an -e option of the form name=value."""
-    with _needed_to("read the variables given with -e"):
+    with needed_to("read the variables given with -e"):
         from ansible.parsing.splitter import parse_kv as parse
 
         return parse(option)
@@ -374,7 +405,7 @@ def parse_kv(option: str) -> dict[str, str]:
 
 def is_vaulted(value: object) -> bool:
     """Return whether a value was written with !vault. There is no fallback, because a wrong answer reveals a secret."""
-    with _needed_to("recognise vaulted values"):
+    with needed_to("recognise vaulted values"):
         from ansible.parsing.vault import EncryptedString
 
         return isinstance(value, EncryptedString)
@@ -382,7 +413,7 @@ def is_vaulted(value: object) -> bool:
 
 def ciphertext_of(value: object) -> str | None:
     """Return the encrypted form of a !vault value, also after it was templated. Return None for any other value."""
-    with _needed_to("recognise vaulted values"):
+    with needed_to("recognise vaulted values"):
         from ansible.parsing.vault import VaultHelper
 
         return VaultHelper.get_ciphertext(value, with_tags=False)
@@ -390,7 +421,7 @@ def ciphertext_of(value: object) -> str | None:
 
 def decrypted(ciphertext: str) -> str:
     """Return the text of a !vault value. Raises AnsibleError or ValueError if it cannot be decrypted."""
-    with _needed_to("decrypt vaulted values"):
+    with needed_to("decrypt vaulted values"):
         from ansible.parsing.vault import EncryptedString
 
         return str(EncryptedString(ciphertext=ciphertext))
@@ -401,14 +432,14 @@ def show_warnings(callback: CallbackBase, result: CallbackTaskResult) -> None:
     try:
         callback._handle_warnings_and_exception(result)
     except CHANGED:
-        with _needed_to("show a task's warnings"):
+        with needed_to("show a task's warnings"):
             for warning in (*result.warnings, *result.deprecations):
                 Display().warning(warning.event.msg)
 
 
 def task_id(task: Task) -> str:
     """Return the id that all copies of a task share, or else the task's file and line."""
-    with _needed_to("tell tasks apart"):
+    with needed_to("tell tasks apart"):
         return getattr(task, "_uuid", None) or task.get_path()
 
 
@@ -417,17 +448,16 @@ def playbook_path(playbook: Playbook) -> str:
     return str(getattr(playbook, "_file_name", "") or next(iter(context.CLIARGS.get("args") or ()), ""))
 
 
-def first_host(play: Play | Task) -> Host | None:
-    """Return the inventory's first host regardless of --limit, or None if it is unknown."""
-    try:
-        return next(iter(play.get_variable_manager()._inventory.get_hosts(ignore_limits=True)), None)
-    except CHANGED:
-        return None
+def variables_of_host(play: Play, host: str, task: Task | None = None) -> dict[str, t.Any]:
+    """Return the untemplated variables that a host has in a play or its task, even if it takes no part in it."""
+    with needed_to("read the variables of a play"):
+        manager = play.get_variable_manager()
+        return manager.get_vars(play=play, host=manager._inventory.get_host(host), task=task)
 
 
 def parsed_inventories(hostvars: HostVars) -> set[str]:
     """Return the inventory sources that Ansible has already parsed. Parsing them again could call a cloud API."""
-    with _needed_to("check that the inventory was parsed"):
+    with needed_to("check that the inventory was parsed"):
         return set(hostvars._inventory._inventory.processed_sources)
 
 
@@ -441,7 +471,7 @@ def inventory_entries(folder: str) -> list[str]:
 def modules_in(path: str, task: Task, loader: DataLoader) -> list[str]:
     """Return the modules that a task file calls. Raises ValueError with the file and line if Ansible rejects it."""
     source = {"hosts": "localhost", "tasks": [{"ansible.builtin.import_tasks": path}]}
-    with _needed_to(f"check the tasks in {path}"):
+    with needed_to(f"check the tasks in {path}"):
         from ansible.playbook.play import Play as AnsiblePlay
 
         try:

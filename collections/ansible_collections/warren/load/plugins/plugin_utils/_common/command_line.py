@@ -21,7 +21,6 @@ from .shell import INHERITED, Command, shell
 from .wording import display_path
 
 _PARENT = "_WARREN_LOAD_PARENT"  # the environment variable in which a child playbook finds what the user typed
-_INVENTORY = "_WARREN_LOAD_INVENTORY"
 FROM_PARENT = "_load_from_parent"  # in a run of a series, the names of the variables that the series has given it
 # Maps the keys of Ansible's parsed arguments to the corresponding command-line flags.
 _OPTIONS = {
@@ -71,10 +70,7 @@ def prompts_of(options: Mapping[str, object]) -> list[str]:
 
 
 def inventory_sources() -> list[str]:
-    """Return the sources of the user's inventory. A run of a series reads a pipe, so it names those of its parent."""
-    sources = [str(source) for source in context.CLIARGS.get("inventory") or ()]
-    is_handed_over = any(source.endswith("/inventory-of-the-parent") for source in sources)
-    return json.loads(os.environ.get(_INVENTORY, "[]")) if is_handed_over else sources
+    return [str(source) for source in context.CLIARGS.get("inventory") or ()]
 
 
 def typed() -> Command:
@@ -128,7 +124,7 @@ _TagHidingLoader.add_multi_constructor("!", lambda _loader, _tag, _node: REMOVED
 
 def _variables(argument: str) -> dict[str, object]:
     """Parse the argument of -e as Ansible does, but read no file and decrypt nothing."""
-    if argument.endswith("/variables-of-the-parent.yml") and (names := load_extra_vars().get(FROM_PARENT)):
+    if argument == f"{FROM_PARENT}=" and (names := load_extra_vars().get(FROM_PARENT)):
         values = {name: load_extra_vars()[name] for name in [*names, FROM_PARENT]}
         return dict(json.loads(json.dumps(values, default=lambda _vaulted: REMOVED)))
     if argument.startswith("@"):
@@ -150,7 +146,6 @@ def for_child() -> dict[str, str]:
     """Return the environment variables that make a child playbook print commands for our caller."""
     return {
         INHERITED: json.dumps(dataclasses.asdict(shell())),
-        _INVENTORY: json.dumps(inventory_sources()),
         _PARENT: json.dumps(dataclasses.asdict(typed().without_secrets())),
     }
 

@@ -9,6 +9,7 @@ import typing as t
 from collections.abc import Mapping
 
 Variables = Mapping[str, object]
+CLUSTER_GROUPS = ("generators", "managers", "workers", "hollow_workers")
 
 
 class MagicVariables(t.TypedDict, total=False):
@@ -18,7 +19,9 @@ class MagicVariables(t.TypedDict, total=False):
     groups: dict[str, list[str]]
     hostvars: Mapping[str, Variables]
     ansible_inventory_sources: list[str]
+    ansible_limit: str
     ansible_play_batch: list[str]
+    ansible_play_hosts_all: list[str]
     ansible_playbook_python: str
 
 
@@ -30,3 +33,15 @@ def magic_variables(variables: Variables | None) -> MagicVariables:
 def inventory_sources(variables: Variables | None) -> list[str]:
     """Return the absolute paths of the inventories that Ansible was given."""
     return [str(source) for source in magic_variables(variables).get("ansible_inventory_sources") or []]
+
+
+def generator_of(variables: Variables) -> str:
+    """Return the host whose variables have the settings of the whole cluster."""
+    return next(iter(magic_variables(variables).get("groups", {}).get("generators", ())), "localhost")
+
+
+def hosts_in_use(variables: Variables) -> list[str]:
+    """Return the generator, the controller and the cluster's hosts. We leave all other hosts alone."""
+    groups = magic_variables(variables).get("groups", {})
+    members = (host for group in CLUSTER_GROUPS for host in groups.get(group, ()))
+    return list(dict.fromkeys([generator_of(variables), "localhost", *members]))

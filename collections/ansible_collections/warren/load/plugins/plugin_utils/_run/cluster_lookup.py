@@ -5,11 +5,13 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import os
 import typing as t
 from collections.abc import Mapping
 
+from ansible.errors import AnsibleValueOmittedError
 from ansible.template import Templar
 
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import POWER_LOSS
@@ -19,6 +21,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat
     DataLoader,
     load_extra_vars,
     raw_host_vars,
+    unless_omitted,
 )
 from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import FROM_PARENT
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION, caller_folder, results_home
@@ -96,11 +99,12 @@ def unsafe_directory_error(directory: str) -> str:
 class HostVariables(Mapping[str, Variables]):
     """A view of ``hostvars`` that caches the variables that cannot change."""
 
-    def __init__(self, host_vars: Mapping[str, Variables]) -> None:
+    def __init__(self, host_vars: Mapping[str, Variables], evaluated: evaluation.Values | None = None) -> None:
         self._host_vars = host_vars
+        self._evaluated = evaluated or evaluation.Values({})
 
     def __getitem__(self, host: str) -> Variables:
-        return OneHost(host, self._host_vars) if host in self._host_vars else {}
+        return OneHost(host, self._host_vars, self._evaluated) if host in self._host_vars else {}
 
     def __iter__(self) -> t.Iterator[str]:
         return iter(self._host_vars)
@@ -112,9 +116,10 @@ class HostVariables(Mapping[str, Variables]):
 class OneHost(Mapping[str, object]):
     """One host's variables. Those that cannot change during a playbook are fetched only once."""
 
-    def __init__(self, host: str, host_vars: Mapping[str, Variables]) -> None:
+    def __init__(self, host: str, host_vars: Mapping[str, Variables], evaluated: evaluation.Values) -> None:
         self._host = host
         self._host_vars = host_vars
+        self._evaluated = evaluated
 
     def __getitem__(self, name: str) -> object:
         if name in REGISTERED_ONCE:
@@ -122,19 +127,21 @@ class OneHost(Mapping[str, object]):
                 _found_once_cache[self._host, name] = self._host_vars[self._host][name]
             return _found_once_cache[self._host, name]
         if name not in CONSTANT_VARIABLES:
-            return self._read([name])[name] if name.startswith(PREFIX) else self._host_vars[self._host][name]
+            return self._read([name])[name]
         if self._host not in _settled_cache:
             _settled_cache[self._host] = self._read(CONSTANT_VARIABLES)
         return _settled_cache[self._host][name]
 
     def _read(self, names: t.Iterable[str]) -> dict[str, object]:
-        """Return the values of those of the variables that the host has."""
+        """Return the values of those of the variables that the host has, and does not omit."""
         raw, template = raw_host_vars(self._host_vars, self._host)
-        return {
-            name: evaluation.evaluate(name, raw, template) if name.startswith(PREFIX) else template(raw[name])
-            for name in names
-            if name in raw
-        }
+        values = {}
+        for name in (name for name in names if name in raw):
+            with contextlib.suppress(AnsibleValueOmittedError):
+                values[name] = (
+                    self._evaluated.get(name, raw, template) if name.startswith(PREFIX) else template(raw[name])
+                )
+        return values
 
     def __iter__(self) -> t.Iterator[str]:
         return iter(self._host_vars[self._host])
@@ -168,10 +175,10 @@ def derive(
     surroundings = Surroundings(
         cpus=usable_cpus(),
         host=host,
-        local=templar.template(variables.get("ansible_connection", "")) == "local"
+        local=unless_omitted(templar.template, variables.get("ansible_connection")) == "local"
         or host not in magic_variables(variables)["groups"]["all"],
         groups=magic_variables(variables)["groups"],
-        host_vars=HostVariables(host_vars),
+        host_vars=HostVariables(host_vars, evaluation.Values.of(variables)),
         environment=os.environ,
         playbook_python=magic_variables(variables)["ansible_playbook_python"],
         requirements=requirements(),

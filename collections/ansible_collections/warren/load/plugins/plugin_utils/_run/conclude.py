@@ -191,7 +191,7 @@ def finish(run: Run, host: Host) -> None:
 
 def _take_down_errors(run: Run) -> list[str]:
     """Return why nodes could not be stopped, for the first few hosts."""
-    errors = {host: run.variables.of_host(host, "take_down_trouble") for host in run.variables.group("all")}
+    errors = {host: run.variables.of_host(host, "take_down_trouble") for host in run.variables.hosts_in_use()}
     hosts = [host for host, error in errors.items() if error]
     overflow = [f"It also failed on {truncate_list(hosts[MAX_HOST_ERRORS:], 3)}."] if hosts[MAX_HOST_ERRORS:] else []
     return [*(_with_item_error(run, host, str(errors[host])) for host in hosts[:MAX_HOST_ERRORS]), *overflow]

@@ -22,13 +22,18 @@ from ansible_collections.warren.load.plugins.plugin_utils._common import ansible
 from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import scenario_files
-from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS, SHORT_NAMES
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import (
+    PER_NODE,
+    PREFIX,
+    SETTINGS,
+    SHORT_NAMES,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.settings.evaluation import Values
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import HOLLOW_GROUP
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import (
     host_settings,
     public_variables,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.settings.unused import PER_NODE_SETTINGS
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
 from . import cluster_lookup
@@ -37,8 +42,6 @@ GROUPS = ("managers", "workers", HOLLOW_GROUP)
 DIGESTED = ("services_file", "scenario_file", "objectives_file")
 # These settings are recorded as absolute paths.
 PATHS = ("binary", "wheels", "image_archive", "services_file", "objectives_file", "results_dir")
-# The settings that can differ between nodes. They include `binary`, because hosts may need different builds.
-PER_NODE = PER_NODE_SETTINGS | {"binary"}
 
 
 def settings_and_digests(
@@ -64,9 +67,11 @@ def settings_and_digests(
         joined = " ".join([digests["scenario_file"], *task_digests.values()])
         digests["scenario_file"] = hashlib.sha256(joined.encode()).hexdigest()
 
+    evaluated = Values.of(variables)
+
     def settings_of(host: str) -> dict[str, object]:
         raw, template = ansible_compat.raw_host_vars(magic_variables(variables)["hostvars"], host)
-        values = {PREFIX + name: value for name, value in host_settings(raw, template).items()}
+        values = {PREFIX + name: value for name, value in host_settings(raw, template, evaluated).items()}
         return given_settings(Public(values), _vaulted(raw))
 
     generator_settings = settings_of(str(cluster["generator"]))

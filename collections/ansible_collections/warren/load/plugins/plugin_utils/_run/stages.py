@@ -14,6 +14,7 @@ from collections.abc import Callable
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import collect_secrets
 
 from . import (
     abort,
@@ -52,6 +53,9 @@ def record_error(run: Run, _host: Host) -> Result | None:
     if step:
         if step["tasks"] and task["no_log"]:
             message = "no_log hides why"
+        elif step["tasks"]:
+            raw, templar, _loader = run.variables.context
+            message = collect_secrets(raw, templar.template, all_hosts=True).out_of(message)
         run.fail(
             step["id"], f'Step {step["id"]} failed in task "{name}": {message}' if step["phase"] == TASKS else message
         )

@@ -9,6 +9,9 @@ import functools
 import typing as t
 from collections.abc import Callable, Mapping
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import unless_omitted
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import hosts_in_use
+
 T = t.TypeVar("T")
 # The lookup that supplies the defaults of the `load` role's backward-compatible variables.
 # If a variable's untemplated value does not contain the lookup's name, a playbook has overridden the variable.
@@ -26,7 +29,7 @@ class Variables:
         return name in self._raw
 
     def get(self, name: str, default: object = None) -> t.Any:
-        return self._templar.template(self._raw[name]) if name in self._raw else default
+        return unless_omitted(self._templar.template, self._raw[name], default) if name in self._raw else default
 
     def raw(self, name: str) -> t.Any:
         """Return a variable without templating it."""
@@ -46,9 +49,12 @@ class Variables:
         hostvars = self._raw["hostvars"]  # its get() raises for an unknown host
         return hostvars[host].get(name) if host in hostvars else None
 
+    def hosts_in_use(self) -> list[str]:
+        return hosts_in_use(self._raw)
+
     def first_set(self, name: str) -> str:
         """Return the variable ``name`` from the first host on which it is not empty, or "" if there is no such host."""
-        return str(next(filter(None, (self.of_host(host, name) for host in self.group("all"))), ""))
+        return str(next(filter(None, (self.of_host(host, name) for host in self.hosts_in_use())), ""))
 
 
 class HasVariables(t.Protocol):

@@ -53,10 +53,8 @@ def _can_read_settings(cluster: Settings, children: Children) -> bool:
     A vault password, an inventory or a lookup may need the network.
     """
     with tempfile.TemporaryDirectory(prefix="warren-load-") as folder:
-        variables = children.variables | {"warren_load_results_dir": folder, "settings_playbook": "qualify"}
-        job = launch.new_job(
-            "warren.load.settings", children.arguments, variables, Path(folder, "log"), inventory=children.inventory
-        )
+        variables = {"warren_load_results_dir": folder, "settings_playbook": "qualify"}
+        job = children.jobs.job("warren.load.settings", variables, Path(folder, "log"))
         with launch.Supervisors[str]() as supervisors:
             supervisors.start("trial", job, isolation=launch.Isolation(_environment(cluster), Path(folder)))
             return supervisors.wait(lambda _key, _line: None)[1] == 0

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Collect the secrets in the variables, module arguments and facts of all hosts, so that they can be masked."""
+"""Collect the secrets in variables, module arguments and facts, so that they can be masked."""
 
 from __future__ import annotations
 
@@ -12,10 +12,14 @@ import os
 import re
 import typing as t
 
+from ansible.errors import AnsibleError
+
 from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, Secrets, is_distinctive, is_secret
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import hosts_in_use
 
-from .measurement import tree_at
+from .measurement import texts_at, tree_at
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import CallbackTaskResult, Play
@@ -76,16 +80,31 @@ def _collect_texts(value: object, texts: list[str]) -> None:
         texts.append(str(value))
 
 
-def collect_secrets(task_vars: t.Mapping[str, object], template: t.Callable[[object], object]) -> Secrets:
-    """Return the secrets in a task's variables, in the variables of every host, and in the controller's environment."""
-    return Secrets({*find_secret_values(task_vars, template), *_secrets_of_all_hosts(task_vars)}, _names(task_vars))
+def collect_secrets(
+    task_vars: t.Mapping[str, object], template: t.Callable[[object], object], *, all_hosts: bool = False
+) -> Secrets:
+    """Return the secrets in a task's variables, in those of the hosts in use, and in the controller's environment.
+
+    The output of a user's own task needs ``all_hosts``, because its templates may have read any host's variables.
+    """
+    values = {*find_secret_values(task_vars, template), *_secrets_of_hosts(task_vars, all_hosts)}
+    return Secrets(values, _names(task_vars))
 
 
-def _secrets_of_all_hosts(task_vars: t.Mapping[str, object]) -> t.Iterator[str]:
+def _secrets_of_hosts(task_vars: t.Mapping[str, object], all_hosts: bool) -> t.Iterator[str]:
     yield from find_secret_values(os.environ)
-    hosts = _hostvars(task_vars)
-    for host in hosts:
-        yield from find_secret_values(*ansible_compat.raw_host_vars(hosts, host))
+    hostvars = _hostvars(task_vars)
+    in_use = [*hosts_in_use(task_vars), *texts_at(task_vars, "ansible_play_hosts_all")]
+    unused = set(texts_at(task_vars, "groups.all")).difference(in_use)
+    for host in hostvars:
+        if all_hosts or host not in unused:
+            with contextlib.suppress(AnsibleError):  # no template can have read a file whose key is missing
+                raw, template = ansible_compat.raw_host_vars(hostvars, host)
+                yield from find_secret_values(raw, _without_lookups if host in unused else template)
+
+
+def _without_lookups(value: object) -> object:
+    return str(value) if ansible_compat.is_vaulted(value) else value
 
 
 def _names(task_vars: t.Mapping[str, object]) -> set[str]:
@@ -120,7 +139,7 @@ class SecretCollector:
     def learn(self, play: Play | None, result: CallbackTaskResult) -> None:
         """Collect the secrets to mask in a task's result.
 
-        The variables of the result's host are searched every time. Those of all other hosts are searched once per task.
+        The variables of the result's host are searched every time. Those of the other hosts are searched once per task.
         """
         if play is None:
             return
@@ -131,7 +150,8 @@ class SecretCollector:
         values.update(find_secret_values(arguments if isinstance(arguments, dict) else {}))
         if ansible_compat.task_id(result.task) not in self._searched_task_ids:
             self._searched_task_ids.add(ansible_compat.task_id(result.task))
-            values.update(_secrets_of_all_hosts(variables))
+            is_ours = str(result.task.get_path()).startswith(f"{COLLECTION}/")
+            values.update(_secrets_of_hosts(variables, all_hosts=not is_ours))
             self._names |= _names(variables)
         if not values <= self._values:
             self._values |= values

@@ -15,7 +15,6 @@ from ansible import context
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
 from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import load_extra_vars
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup, recorded
-from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import find_secret_values
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX
 from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import setting_of
 
@@ -45,18 +44,14 @@ class Children:
     ) -> None:
         self._parent_vars, self._templar, self._loader = lookup_context
         typed = load_extra_vars(self._loader)
-        self.arguments = launch.inherited_arguments(context.CLIARGS)
-        handover = inheritance.Handover(self._parent_vars, play_vars, self._loader)
-        self._groups = handover.groups
-        self._extra_var_settings = set(map(setting_of, [*typed, *handover.extra_vars]))
-        self.inventory = inheritance.to_yaml(handover.inventory)
-        self.variables = {
-            **launch.streamed_variables(context.CLIARGS, typed),
-            **handover.extra_vars,
-            "_load_secrets": find_secret_values(self._parent_vars, self._templar.template),  # for the run to mask
-        }
+        arguments = launch.inherited_arguments(context.CLIARGS)
+        inherited = inheritance.of_parent(self._parent_vars, play_vars, typed)
+        variables = launch.streamed_variables(context.CLIARGS, {**typed, **inherited.state.extra_vars})
         if cluster["resume"]:  # a run must not take the `resume` of its series for its own
-            self.variables |= dict.fromkeys({"warren_load_resume", *typed.keys() & {"resume"}}, "")
+            variables |= dict.fromkeys({"warren_load_resume", *typed.keys() & {"resume"}}, "")
+        self.jobs = launch.JobTemplate(arguments, variables, inherited)
+        self._groups = {name: group.hosts for name, group in inherited.state.groups.items()}
+        self._outranking_settings = set(map(setting_of, [*typed, *play_vars]))
 
     def plan(self, playbook: str, variables: Variables) -> dict[str, object]:
         """Return the variables of a run of ``playbook`` to which the series gives ``variables``."""
@@ -66,11 +61,11 @@ class Children:
         """Return an error if a run's recorded settings or hosts are not the planned ones, or else ""."""
         lookup_context = (self.plan(playbook, variables), self._templar, self._loader)
         planned = recorded.settings_and_digests(*lookup_context, cluster_lookup.derive(*lookup_context))
-        forced = self._extra_var_settings | set(map(setting_of, variables))
+        forced = self._outranking_settings | set(map(setting_of, variables))
         lost = [
             PREFIX + name
             for name in inputs.lost_settings(planned, results["run"])
-            # An extra variable hides the values of single hosts. Another playbook may set the other settings itself.
+            # Such a variable hides the values of single hosts. Another playbook may set the other settings itself.
             if (name.partition("@")[0] not in forced if "@" in name else playbook == SCENARIO or name in forced)
         ]
         lost += self._lost_hosts(results)

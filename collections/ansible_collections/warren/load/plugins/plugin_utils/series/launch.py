@@ -30,8 +30,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.wording import
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import texts_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
-from . import supervisor
-from .inheritance import OwnTemplate, Untemplated, to_yaml
+from . import inheritance, supervisor
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping, Sequence
@@ -68,13 +67,16 @@ def inherited_arguments(options: Mapping[str, object]) -> list[str]:
     if stream := next((name for name in map(str, files) if _is_stream(name.rpartition("@")[2])), None):
         raise ResultsError(f"Each run reads the password again, but {stream} can be read only once: give a file.")
     extra_vars = [argument for argument in texts_at(options, "extra_vars") if not _is_streamed(argument)]
-    return options_of({**options, "extra_vars": extra_vars, "inventory": None})
+    # Ansible must parse some source, or it would not call the plugin that restores the inventory.
+    sources = list(filter(None, texts_at(options, "inventory"))) or [os.devnull]
+    # It shares one dictionary of extra variables among all its parts, but only if that is not empty.
+    return options_of({**options, "extra_vars": [*extra_vars, f"{FROM_PARENT}="], "inventory": sources})
 
 
 def streamed_variables(options: Mapping[str, object], extra_vars: Mapping[str, object]) -> dict[str, object]:
     """Return the extra variables if some came from a pipe, as with ``-e @<(...)``, which a child cannot read again."""
     streamed = any(map(_is_streamed, texts_at(options, "extra_vars")))
-    return {name: Untemplated(value) for name, value in extra_vars.items()} if streamed else {}
+    return dict(extra_vars) if streamed else {}
 
 
 def _is_streamed(extra_vars: str) -> bool:
@@ -136,7 +138,7 @@ class Supervisors(contextlib.ExitStack, t.Generic[Key]):
                 **environment,
                 **for_child(),
                 "ANSIBLE_COLLECTIONS_PATH": os.pathsep.join(collections),
-                "ANSIBLE_INVENTORY_ENABLED": ",".join(dict.fromkeys([*constants.INVENTORY_ENABLED, "yaml"])),
+                **(inheritance.environment() if "inheritance" in job else {}),
             },
             pass_fds=keep_open_fds,
             start_new_session=True,
@@ -170,25 +172,24 @@ class Supervisors(contextlib.ExitStack, t.Generic[Key]):
                     return key, process.wait()
 
 
-def new_job(
-    playbook: str,
-    arguments: list[str],
-    variables: dict[str, object],
-    log: Path,
-    *,
-    own_cluster: bool = False,
-    inventory: str = "",
-) -> supervisor.Job:
-    from_parent = [name for name, value in variables.items() if not isinstance(value, OwnTemplate)]
-    return supervisor.Job(
-        inventory=inventory,
-        playbook=playbook,
-        arguments=arguments,
-        variables=to_yaml(variables | {FROM_PARENT: from_parent}),
-        log=str(log),
-        own_cluster=own_cluster,
-        collections=constants.COLLECTIONS_PATHS,
-    )
+class JobTemplate(t.NamedTuple):
+    """What all playbooks of a series get."""
+
+    arguments: list[str]
+    variables: dict[str, object]
+    inheritance: inheritance.Inheritance
+
+    def job(
+        self, playbook: str, variables: Mapping[str, object], log: Path, *, own_cluster: bool = False
+    ) -> supervisor.Job:
+        return supervisor.Job(
+            playbook=playbook,
+            arguments=self.arguments,
+            inheritance=self.inheritance.encoded({**self.variables, **variables}),
+            log=str(log),
+            own_cluster=own_cluster,
+            collections=constants.COLLECTIONS_PATHS,
+        )
 
 
 @dataclasses.dataclass(frozen=True)
@@ -200,7 +201,7 @@ class Launcher:
 
     playbook: str
     folder: Path
-    arguments: list[str]
+    jobs: JobTemplate | None  # None if no playbook will run
     variables: dict[str, object]
     own_cluster: bool
     display: SeriesDisplay
@@ -208,7 +209,6 @@ class Launcher:
     supervisors: Supervisors[Progress]
     by_side: Mapping[str, Mapping[str, object]] = dataclasses.field(default_factory=dict)
     isolations: Mapping[str, Isolation] = dataclasses.field(default_factory=dict)
-    inventory: str = ""
 
     def start(self, specs: list[RunSpec], progress: Progress) -> None:
         side, variables, log = specs[0]
@@ -230,11 +230,5 @@ class Launcher:
                 self.display.say(f"the cleanup failed: see {display_path(Path(job['log']))}")
 
     def _job(self, playbook: str, variables: dict[str, object], log: Path) -> supervisor.Job:
-        return new_job(
-            playbook,
-            self.arguments,
-            self.variables | variables,
-            log,
-            own_cluster=self.own_cluster,
-            inventory=self.inventory,
-        )
+        jobs = t.cast(JobTemplate, self.jobs)
+        return jobs.job(playbook, self.variables | variables, log, own_cluster=self.own_cluster)

@@ -29,8 +29,7 @@ CLEANUP = "warren.load.cleanup"
 _NORMAL_EXIT_CODES = (0, 2)  # exit codes of a load test that reached its own cleanup
 _POLL_SECONDS = 0.2
 _MAX_TMPDIR_BYTES = 64  # Ansible creates a Unix socket below TMPDIR, and its whole path may have only 103
-VARIABLES_PIPE = "variables-of-the-parent.yml"  # as in _common/command_line.py
-INVENTORY_PIPE = "inventory-of-the-parent"
+PIPE_VARIABLE = "_WARREN_LOAD_INHERITANCE"  # the environment variable with the pipe that inheritance.py reads
 RUN_ID_FILE = "_WARREN_LOAD_RUN_ID_FILE"  # the environment variable that _run/planning.py reads
 
 
@@ -39,8 +38,7 @@ class Job(t.TypedDict):
 
     playbook: str
     arguments: list[str]
-    variables: t.NotRequired[str]  # YAML for -e. It may have secrets, so it is neither stored nor put on a command line
-    inventory: t.NotRequired[str]  # YAML for -i, likewise
+    inheritance: t.NotRequired[str]  # it may have secrets, so it is neither stored nor put on a command line
     log: str
     own_cluster: bool  # whether the run starts its own cluster, which must be removed after an interruption
     collections: list[str]
@@ -51,8 +49,7 @@ def main() -> int:
     job: Job = json.loads(sys.stdin.readline())
     id_file = Path(job["log"]).absolute().with_suffix(".run")  # a run writes its id here before it creates anything
     os.environ[RUN_ID_FILE] = str(id_file)
-    with open(job["log"], "a", encoding="utf-8", buffering=1) as log, _private_folder(job) as arguments:
-        job["arguments"] = [*job["arguments"], *arguments]
+    with open(job["log"], "a", encoding="utf-8", buffering=1) as log, _private_folder(job):
 
         def relay(line: str) -> None:
             for descriptor in (log.fileno(), sys.stdout.fileno()):
@@ -73,21 +70,18 @@ def main() -> int:
 
 
 @contextlib.contextmanager
-def _private_folder(job: Job) -> t.Iterator[list[str]]:
-    """Yield the arguments with which a playbook reads the job's variables and inventory from named pipes.
+def _private_folder(job: Job) -> t.Iterator[None]:
+    """Serve the job's inheritance on a named pipe.
 
-    Their folder also gets Ansible's temporary files, which a killed playbook would leave with decrypted values.
+    Its folder also gets Ansible's temporary files, which a killed playbook would leave with decrypted values.
     """
     with tempfile.TemporaryDirectory(prefix="warren-load-", ignore_cleanup_errors=True) as folder:
         os.environ["ANSIBLE_LOCAL_TEMP"] = folder
         if len(os.fsencode(folder)) <= _MAX_TMPDIR_BYTES:
             os.environ["TMPDIR"] = folder
-        arguments = []
-        if variables := job.get("variables"):
-            arguments.append(f"--extra-vars=@{_serve(Path(folder, VARIABLES_PIPE), variables)}")
-        if inventory := job.get("inventory"):
-            arguments.append(f"--inventory={_serve(Path(folder, INVENTORY_PIPE), inventory)}")
-        yield arguments
+        if "inheritance" in job:
+            os.environ[PIPE_VARIABLE] = str(_serve(Path(folder, "inheritance"), job["inheritance"]))
+        yield
 
 
 def _serve(pipe: Path, text: str) -> Path:

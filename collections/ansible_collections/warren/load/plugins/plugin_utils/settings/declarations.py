@@ -155,3 +155,11 @@ SETTINGS = read(Path(COLLECTION, "roles/cluster/meta/argument_specs.yml").read_t
 SHORT_NAMES = {setting.short: PREFIX + name for name, setting in SETTINGS.items() if setting.short}
 HOST_CREATION = in_sections("Creating hosts")
 PER_HOST = in_sections("For single hosts, in the inventory")
+PER_NODE_SETTINGS = (
+    PER_HOST
+    | in_sections("Simulator and hollow workers")
+    | {"sandbox", "provider", "worker_kind", "install_runtime", "binary_sha256", "state_dir", "wipe", "wheels"}
+    | {"image_archive", "memory_profile_rate"}
+)
+# The settings that can differ between nodes. They include `binary`, because hosts may need different builds.
+PER_NODE = PER_NODE_SETTINGS | {"binary"}

@@ -1,95 +1,142 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Evaluate a setting once for a run, although its template gives another value each time. PRIVATE to the collection.
+"""Evaluate the templates of the settings once for a run or series. PRIVATE to the collection.
 
-Ansible evaluates a template wherever it is used, and each task has a process of its own. So the first value of a
-template that can vary is kept in a file. Hosts share it if the variables that it refers to are the same.
+Ansible evaluates a template wherever it is used, and each task has a process of its own. So the action `_evaluate`
+evaluates the settings at the start, and its registered result keeps their values in memory. A setting of the whole
+cluster has one value, which is the generator's. A host's own setting has one for each host.
 """
 
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import hashlib
 import json
-import os
-import re
-import shutil
+import time
 import typing as t
-from collections.abc import Mapping
-from pathlib import Path
+from collections.abc import Callable, Iterable, Mapping
 
-from ansible import constants
+from ansible.errors import AnsibleError
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.template import Templar, trust_as_template
 
-from ansible_collections.warren.load.plugins.module_utils.masking import is_secret
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import (
+    Variables,
+    generator_of,
+    magic_variables,
+)
 
-if t.TYPE_CHECKING:
-    from collections.abc import Callable
+from .declarations import PER_HOST, PER_NODE, PREFIX, SHORT_NAMES
 
-    from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables
-
-_TEMPLATE = re.compile(r"\{\{.*?\}\}|\{%.*?%\}", re.DOTALL)
-_WORD = re.compile(r"[A-Za-z_]\w*")
-# The functions and filters that can give another result for the same arguments.
-_VARYING = frozenset(("lookup", "query", "q", "now", "strftime", "random", "shuffle", "random_mac", "password_hash"))
-# With these, a template reads variables that it does not name.
-_READ_OTHER_VARIABLES = frozenset(("vars", "varnames", "template"))
-
-
-def evaluate(name: str, variables: Variables, template: Callable[[object], object]) -> object:
-    """Return the value of a setting among a host's untemplated variables. Raises AnsibleError."""
-    sources, words = _sources(name, variables)
-    if _VARYING.isdisjoint(words) or is_secret(name):
-        return template(variables[name])
-    if not _READ_OTHER_VARIABLES.isdisjoint(words):
-        sources["inventory_hostname"] = str(variables.get("inventory_hostname"))
-    path = _folder() / hashlib.sha256(json.dumps(sources, sort_keys=True).encode()).hexdigest()
-    if not path.exists():
-        value = template(variables[name])
-        if ansible_compat.ciphertext_of(value) or not _store_first(path, value):
-            return value
-    return json.loads(path.read_bytes())
+REGISTERED = "_load_evaluated"  # the result of the action
+OF_SERIES = "_load_evaluated_by_series"  # in a run of a series, a fact of localhost
+_WHOLE_CLUSTER = ""
 
 
-def forget() -> None:
-    """Let the next run of this playbook evaluate its settings again."""
-    shutil.rmtree(_folder(), ignore_errors=True)
+@dataclasses.dataclass(frozen=True)
+class Values:
+    """The values of the settings' templates. A value counts only while its setting has the same template."""
+
+    by_key: dict[str, object]
+
+    @classmethod
+    def of(cls, variables: Variables) -> Values:
+        """Return the newest values that the playbook has registered."""
+        hostvars = magic_variables(variables).get("hostvars") or {}
+        facts = [ansible_compat.set_facts_of(hostvars, host) for host in ("localhost", generator_of(variables))]
+        results = [t.cast("Mapping[str, t.Any]", scope.get(REGISTERED, {})) for scope in (variables, *facts)]
+        newest = max(results, key=lambda result: result.get("time", 0))
+        return cls(dict(newest["settings"])) if "settings" in newest else cls.of_series(variables)
+
+    @classmethod
+    def of_series(cls, variables: Variables) -> Values:
+        """Return the values with which a run begins: those of its series, if it has one."""
+        facts = ansible_compat.set_facts_of(magic_variables(variables).get("hostvars") or {}, "localhost")
+        return cls(dict(t.cast("Mapping[str, object]", facts.get(OF_SERIES, {}))))
+
+    def as_result(self) -> dict[str, object]:
+        return {"settings": self.by_key, "time": time.monotonic_ns()}
+
+    def key_for(self, name: str, scope: Variables) -> str | None:
+        """Return the key of the value that a setting has among a host's untemplated variables, or None."""
+        owners = (str(scope.get("inventory_hostname")), _WHOLE_CLUSTER) if self.by_key else ()
+        return next((key for key in (_key(owner, name, scope) for owner in owners) if key in self.by_key), None)
+
+    def get(self, name: str, scope: Variables, template: Callable[[object], object]) -> object:
+        """Return a setting's value, or "" if it is omitted. Raises AnsibleError if its template fails."""
+        if key := self.key_for(name, scope):
+            return self.by_key[key]
+        return ansible_compat.unless_omitted(template, scope[name], "")
+
+    def of_cluster(self, scope: Variables) -> dict[str, object]:
+        """Return the values that the whole cluster has for the templates in ``scope``."""
+        keys = {
+            name: _key(_WHOLE_CLUSTER, name, scope) for name in scope if name.startswith(PREFIX) or name in SHORT_NAMES
+        }
+        return {name: self.by_key[key] for name, key in keys.items() if key in self.by_key}
 
 
-def _folder() -> Path:
-    return Path(constants.DEFAULT_LOCAL_TMP, "warren-load-settings")
+def _key(owner: str, name: str, scope: Variables) -> str:
+    source = json.dumps(
+        scope[name], skipkeys=True, default=lambda item: ansible_compat.ciphertext_of(item) or str(item)
+    )
+    return f"{owner} {name} {hashlib.sha256(source.encode()).hexdigest()}"
 
 
-def _sources(name: str, variables: Variables) -> tuple[dict[str, str], set[str]]:
-    """Return the untemplated text of a variable and of all that it refers to, and the words in their templates."""
-    sources: dict[str, str] = {}
-    words: set[str] = set()
-    pending = [name]
-    while pending:
-        current = pending.pop()
-        sources[current] = _text(variables[current])
-        new_words = set(_WORD.findall(" ".join(_TEMPLATE.findall(sources[current])))) - words
-        words |= new_words
-        pending += [word for word in new_words - {"hostvars", "vars", name} if word in variables]
-    return sources, words
+def setting_names(scope: Variables, extra_vars: Variables) -> list[str]:
+    """Return the variables that are settings. A short name counts only with -e, because an inventory may use it too."""
+    return [name for name in scope if name.startswith(PREFIX) or (name in SHORT_NAMES and name in extra_vars)]
 
 
-def _text(value: object) -> str:
-    """Return a value as text, without decrypting or templating any of it."""
-    if ciphertext := ansible_compat.ciphertext_of(value):
-        return ciphertext
-    if isinstance(value, Mapping):
-        return repr([(str(key), _text(item)) for key, item in value.items()])
-    return repr([_text(item) for item in value]) if isinstance(value, (list, tuple)) else str(value)
+def evaluate(values: Values, scopes: Iterable[Variables], templar: Templar, extra_vars: Variables) -> None:
+    """Add the values that are missing. ``scopes`` has the untemplated variables of each host, the generator's first."""
+    for scope in scopes:
+        _Evaluator(values, scope, templar, setting_names(scope, extra_vars)).evaluate_all()
 
 
-def _store_first(path: Path, value: object) -> bool:
-    """Store a value, unless another process was faster. Return False if the disk has no room."""
-    draft = path.with_suffix(f".{os.getpid()}")
-    with contextlib.suppress(OSError):
-        path.parent.mkdir(exist_ok=True)
-        draft.write_text(json.dumps(value, default=str), encoding="utf-8")
-        os.link(draft, path)
-    draft.unlink(missing_ok=True)
-    return path.exists()
+class _Evaluator:
+    """Evaluates the templated settings of one host, each when it is first read, by us or by another template."""
+
+    def __init__(self, values: Values, scope: Variables, templar: Templar, names: Iterable[str]) -> None:
+        self._values, self._scope = values, scope
+        self._templates = {
+            name: scope[name] for name in names if name.isidentifier() and is_template(templar, scope[name])
+        }
+        self._started: set[str] = set()
+        # If a setting has no value, Ansible evaluates its template itself, and reports a loop or applies a default.
+        stand_ins = {
+            name: trust_as_template(f"{{{{ _load_get('{name}') if _load_try('{name}') else _load_templates.{name} }}}}")
+            for name in self._templates
+        }
+        helpers = {"_load_get": self._get, "_load_try": self._try, "_load_templates": self._templates}
+        self._template = templar.copy_with_new_env(available_variables={**scope, **stand_ins, **helpers}).template
+
+    def evaluate_all(self) -> None:
+        for name in self._templates:
+            self._try(name)
+
+    def _get(self, name: str) -> object:
+        return self._values.get(name, self._scope, self._template)
+
+    def _try(self, name: str) -> bool:
+        """Evaluate a setting, unless that has been tried, and return whether it has a value."""
+        if name not in self._started and not self._values.key_for(name, self._scope):
+            self._started.add(name)
+            owner = str(self._scope["inventory_hostname"]) if self._is_own(name) else _WHOLE_CLUSTER
+            # A template may need the facts of a later play. Whoever reads it reports the error, if it remains.
+            with contextlib.suppress(AnsibleError):
+                self._values.by_key[_key(owner, name, self._scope)] = self._get(name)
+        return self._values.key_for(name, self._scope) is not None
+
+    def _is_own(self, name: str) -> bool:
+        """Return whether hosts may differ in a setting. Those of the sandbox share one machine and one program."""
+        has_inventory = bool(magic_variables(self._scope)["groups"]["all"])
+        is_sandbox = boolean(str(self._scope.get(f"{PREFIX}sandbox")), strict=False) or not has_inventory
+        return name.removeprefix(PREFIX) in (PER_HOST if is_sandbox else PER_NODE)
+
+
+def is_template(templar: Templar, value: object) -> bool:
+    return not ansible_compat.is_vaulted(value) and bool(templar.is_template(value))

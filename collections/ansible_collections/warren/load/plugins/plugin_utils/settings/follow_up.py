@@ -23,6 +23,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.variable_files
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
 
 from .declarations import PER_HOST, PREFIX, SHORT_NAMES
+from .evaluation import Values
 from .public_variables import host_settings
 from .unused import USED
 
@@ -52,7 +53,9 @@ def set_by_play(variables: Variables, templar: Templar, loader: DataLoader) -> d
         return {}
     inventory_vars = inventory_variables(magic["hostvars"], magic.get("inventory_hostname", "localhost"))
     play_vars = {name: variables[name] for name in names if variables[name] != inventory_vars.get(name)}
-    settings = {PREFIX + name: value for name, value in host_settings(play_vars, templar.template).items()}
+    scope = {**play_vars, "inventory_hostname": magic.get("inventory_hostname")}
+    evaluated = host_settings(scope, templar.template, Values.of(variables))
+    settings = {PREFIX + name: value for name, value in evaluated.items()}
     return {name: settings[name] for name in (*_SELECTORS, *settings) if name in settings}
 
 

@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import (
     DataLoader,
     load_extra_vars,
+    unless_omitted,
 )
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables
 
@@ -61,11 +62,10 @@ def public_variables(
     """
     extra_vars = typed_variables(loader, variables)
     user_values, template_errors = {}, []
-    # Accept a setting's short name only from -e. In an inventory, the same name may be an unrelated variable.
-    # Skip variables that are not our settings, because they may fail to template here.
-    for name in (name for name in variables if name.startswith(PREFIX) or (name in SHORT_NAMES and name in extra_vars)):
+    evaluated = evaluation.Values.of(variables)
+    for name in evaluation.setting_names(variables, extra_vars):
         try:
-            user_values[name] = evaluation.evaluate(name, variables, templar.template)
+            user_values[name] = evaluated.get(name, variables, templar.template)
         except AnsibleError as error:
             reason = untrusted.sanitise_line(error.message).rstrip(".")
             template_errors.append(f"{name} cannot be resolved ({reason}): correct its value, or leave it out.")
@@ -83,8 +83,8 @@ def public_variables(
     )
     public.errors += template_errors
     public.scenario_defaults = layers[0].keys() - {SHORT_NAMES.get(name, name) for name in user_values}
-    python = extra_vars.get(PYTHON)
-    if python is not None and templar.template(python) != variables.get("ansible_playbook_python"):
+    python, own_python = extra_vars.get(PYTHON), variables.get("ansible_playbook_python")
+    if python is not None and unless_omitted(templar.template, python, own_python) != own_python:
         public.errors.append(
             f"{PYTHON} is given on the command line, so it overrides Python for every task on every host, but the "
             "load engine needs its own Python: leave it out, or set it in the inventory for the hosts that need it."
@@ -98,12 +98,14 @@ def public_variables(
     return public
 
 
-def host_settings(raw: Variables, template: t.Callable[[object], object]) -> dict[str, object]:
+def host_settings(
+    raw: Variables, template: t.Callable[[object], object], evaluated: evaluation.Values | None = None
+) -> dict[str, object]:
     """Return a host's non-empty `warren_load_*` variables, templated and without the prefix."""
-    settings = {}
+    settings, evaluated = {}, evaluated or evaluation.Values({})
     for name in (name for name in raw if name.startswith(PREFIX)):
         try:
-            settings[name.removeprefix(PREFIX)] = evaluation.evaluate(name, raw, template)
+            settings[name.removeprefix(PREFIX)] = evaluated.get(name, raw, template)
         except AnsibleError:
             continue  # skip a value that cannot be templated yet: it may need facts from a later play
     return {name: value for name, value in settings.items() if value not in EMPTY}

@@ -14,7 +14,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import OF_HOLLOW_WORKERS
 
 from .addresses import MANAGER_ADDRESS_SETTINGS
-from .declarations import HOST_CREATION, PER_HOST, PREFIX, SETTINGS, in_sections
+from .declarations import HOST_CREATION, PER_HOST, PER_NODE_SETTINGS, PREFIX, SETTINGS, in_sections
 from .inventory import abbreviate_names
 from .model import Settings
 
@@ -57,12 +57,6 @@ USED: dict[str, Collection[str]] = {
     "profile-view": (),
 }
 # The settings that each node reads from its own variables. All other settings come from the generator's variables.
-PER_NODE_SETTINGS = (
-    PER_HOST
-    | in_sections("Simulator and hollow workers")
-    | {"sandbox", "provider", "worker_kind", "install_runtime", "binary_sha256", "state_dir", "wipe", "wheels"}
-    | {"image_archive", "memory_profile_rate"}
-)
 CLOUDS = ("aws", "hetzner")
 PROVIDERS = {
     **dict.fromkeys(HOST_CREATION - {"manager_hosts", "worker_hosts", "generator_hosts", "answer_deadline"}, CLOUDS),

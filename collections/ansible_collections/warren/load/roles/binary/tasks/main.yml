@@ -2,7 +2,7 @@
 - name: Find the Warren program
   warren.load.program_source:
     source: "{{ binary_cluster.binary }}"
-    sha256: "{{ warren_load_binary_sha256 | default(omit, true) }}"
+    sha256: "{{ lookup('warren.load._setting', 'binary_sha256') | default(omit, true) }}"
     dest: "{{ binary_cluster.programs_dir }}"
   register: binary_source
   run_once: true

@@ -1,4 +1,12 @@
 ---
+# A run or series has evaluated them at its start, but may have added hosts since.
+- name: Evaluate the settings
+  warren.load._evaluate:
+    anew: "{{ not cluster_evaluated | default(false) }}"
+  register: _load_evaluated
+  run_once: true
+  no_log: true
+
 - name: Check the settings
   warren.load._check_settings:
     playbook: "{{ settings_playbook | default('') }}"

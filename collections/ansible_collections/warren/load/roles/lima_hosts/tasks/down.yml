@@ -4,7 +4,7 @@
     state: listed
     mark: "{{ lima_hosts_asked.mark }}"
     limactl: "{{ lima_hosts_limactl }}"
-    state_dir: "{{ warren_load_state_dir | default(omit, true) }}"
+    state_dir: "{{ lookup('warren.load._setting', 'state_dir') | default(omit, true) }}"
   register: lima_hosts_there
 
 - name: Report that there is no VM
@@ -34,4 +34,4 @@
         state: absent
         mark: "{{ lima_hosts_asked.mark }}"
         limactl: "{{ lima_hosts_limactl }}"
-        state_dir: "{{ warren_load_state_dir | default(omit, true) }}"
+        state_dir: "{{ lookup('warren.load._setting', 'state_dir') | default(omit, true) }}"

@@ -13,7 +13,7 @@
     mark: "{{ lima_hosts_asked.mark }}"
     vms: "{{ lookup('ansible.builtin.template', 'vms.yaml.j2') | from_yaml }}"
     limactl: "{{ lima_hosts_limactl }}"
-    state_dir: "{{ warren_load_state_dir | default(omit, true) }}"
+    state_dir: "{{ lookup('warren.load._setting', 'state_dir') | default(omit, true) }}"
     start_timeout: "{{ lima_hosts_start_timeout | warren.load._seconds('lima_hosts_start_timeout') }}"
     clone_from: "{{ lima_hosts_clone_from }}"
     golden: "{{ lima_hosts_prefix }}golden"

@@ -8,15 +8,22 @@
       warren_load: {verdict: error, green: false, run_id: "", results: ""}
   when: not ansible_check_mode
 
+- name: Evaluate the settings
+  warren.load._evaluate:
+  register: _load_evaluated
+  run_once: true
+  no_log: true
+
 - name: Write a pending JUnit report
   warren.load._begin_junit:
-    results_dir: "{{ lookup('warren.load._setting', 'results_dir', new_run=true) | default(omit, true) }}"
+    results_dir: "{{ lookup('warren.load._setting', 'results_dir') | default(omit, true) }}"
   register: load_junit
 
 - name: Check the settings
   ansible.builtin.import_role:
     name: warren.load.cluster
     rolespec_validate: false
+  vars: {cluster_evaluated: true}
 
 - name: Check the conditions for the run
   ansible.builtin.import_tasks: run/check.yml

@@ -3,5 +3,5 @@
 netns_hosts_wanted: "{{ lookup('warren.load.hosts') }}"
 # Drop the file name, so that the hosts have the same owner whether -i names the inventory's folder or its file.
 netns_hosts_owner: "{{ netns_hosts_wanted.mark | regex_replace('/[^/]*\\.ya?ml$', '') }}"
-netns_hosts_name: "{{ warren_load_netns_name | default('warren') }}"
-netns_hosts_directory: "{{ warren_load_netns_directory | default('/var/lib/warren-load-netns') }}"
+netns_hosts_name: "{{ lookup('warren.load._setting', 'netns_name') | default('warren', true) }}"
+netns_hosts_directory: "{{ lookup('warren.load._setting', 'netns_directory') | default('/var/lib/warren-load-netns', true) }}"

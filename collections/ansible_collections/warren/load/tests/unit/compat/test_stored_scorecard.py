@@ -14,6 +14,7 @@ from ansible_collections.warren.load.plugins.action import _series
 from ansible_collections.warren.load.plugins.plugin_utils.qualify import parts
 from ansible_collections.warren.load.plugins.plugin_utils.series import launch
 from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss, sandbox_network
+from ansible_collections.warren.load.tests.support.playbook_processes import with_real_hostvars
 from ansible_collections.warren.load.tests.support.runs import make_run
 from ansible_collections.warren.load.tests.support.stored_runs import UNPACKED
 
@@ -54,7 +55,7 @@ def test_resuming_it_starts_no_part_and_gives_the_same_rows(series, stored, tmp_
     variables["hostvars"] |= {name: {"ansible_connection": "local"} for name in managers}
     variables["ansible_inventory_sources"] = ["inventories/sandbox"]
 
-    assert act(_series, variables, kind="qualify")["green"]
+    assert act(_series, with_real_hostvars(variables), kind="qualify")["green"]
     summary, stored_summary = (read_json(folder / "summary.json") for folder in (series, stored))
     for key in ("verdict", "green", "known_defects", "warnings", "parts"):
         assert key not in stored_summary or summary[key] == stored_summary[key]

@@ -12,10 +12,10 @@ import shutil
 from unittest.mock import Mock
 
 import pytest
-import yaml
 
 from ansible_collections.warren.load.plugins.action import _series, compare, history
 from ansible_collections.warren.load.plugins.plugin_utils.series import launch
+from ansible_collections.warren.load.tests.support.playbook_processes import inherited_by, with_real_hostvars
 from ansible_collections.warren.load.tests.support.stored_runs import UNPACKED, store
 
 from .reading import REPORTS, act, assert_same_comparison, read_json, table_cells
@@ -47,7 +47,7 @@ def series(tmp_path, monkeypatch):
 def resume(series, **args):
     variables = VARIABLES | {"warren_load_results_dir": str(series.parent), "warren_load_resume": series.name}
     programs = {f"{side}_binary": str(series.parents[1] / side) for side in ("base", "new")}
-    return act(_series, variables, kind="ab", playbook="load-small", **programs, **args)
+    return act(_series, with_real_hostvars(variables), kind="ab", playbook="load-small", **programs, **args)
 
 
 def test_its_two_sides_are_compared_with_the_same_result(series):
@@ -84,7 +84,7 @@ def test_resuming_with_more_runs_keeps_the_stored_ones(series, monkeypatch):
         side = job["log"].removesuffix(".log").rpartition("-")[2]
         document = read_json(min((STORED / side).iterdir()) / "results.json")
         document["run"]["id"] = f"20261227-100000-{len(side):04x}"
-        document["run"]["settings"]["binary"] = yaml.safe_load(job["variables"])["warren_load_binary"]
+        document["run"]["settings"]["binary"] = inherited_by(job).state.extra_vars["warren_load_binary"]
         store(series / side, document)
 
     monkeypatch.setattr(launch.Supervisors, "start", start)

@@ -8,6 +8,7 @@
       # load_part names the role's public entry point that runs this host's step.
       load_part: "{{ {'probe': 'probing', 'recovery': 'recovering', 'faults': 'faulting'}.get(item.value, 'loading') }}"
       load_run_id: "{{ load_run_id }}"
+      _load_added: true
   changed_when: false
   no_log: true
   loop: "{{ lookup('warren.load._run', 'companions') | dict2items }}"
@@ -17,5 +18,6 @@
     name: "{{ item.name }}"
     groups: "{{ item.group }}"
     ansible_connection: "{{ item.connection | default(omit) }}"
+    _load_added: true
   changed_when: false
   loop: "{{ lookup('warren.load._run', 'helpers') }}"

@@ -55,7 +55,10 @@ def test_a_folder_that_is_called_latest_is_refused(home):
             {"ansible_limit": "manager-1", "ansible_play_hosts_all": ["manager-1"]},
             "--limit manager-1 leaves out the host that sends the load, localhost,",
         ),
-        ({"ansible_limit": "manager-1", "groups": {}}, "--limit manager-1 leaves out the host that sends the load, so"),
+        (
+            {"ansible_limit": "manager-1", "groups": {}, "ansible_play_hosts_all": ["manager-1"]},
+            "--limit manager-1 leaves out the host that sends the load, so",
+        ),
     ],
 )
 def test_a_run_that_would_send_no_load_is_refused(home, variables, said):
@@ -71,6 +74,7 @@ def test_a_run_that_would_send_no_load_is_refused(home, variables, said):
         {"ansible_run_tags": ["all"], "ansible_skip_tags": []},
         {"ansible_run_tags": ["load"]},
         {"ansible_limit": "localhost,manager-1"},
+        {"ansible_limit": "localhost,manager-1", "groups": {}},
         {"ansible_limit": "all", "groups": {}},
         {"groups": {}},
     ],

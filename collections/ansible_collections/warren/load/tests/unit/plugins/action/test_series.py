@@ -14,7 +14,6 @@ from unittest.mock import Mock
 from xml.etree import ElementTree
 
 import pytest
-import yaml
 
 from ansible_collections.warren.load.plugins.action import _series
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
@@ -23,6 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.series import method, 
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import Series
 from ansible_collections.warren.load.plugins.plugin_utils.settings import public_variables, sandbox_network
 from ansible_collections.warren.load.tests.support import stored_runs
+from ansible_collections.warren.load.tests.support.playbook_processes import inherited_by, with_real_hostvars
 from ansible_collections.warren.load.tests.support.scorecards import Stored
 
 from .conftest import make_action
@@ -46,6 +46,7 @@ class Playbook:
         groups = {"all": ["localhost", "manager-1"], "generators": ["localhost"], "managers": ["manager-1"]}
         variables = host | {"groups": groups, "hostvars": dict.fromkeys(groups["all"], host), "load_series": kind}
         variables |= {"ansible_playbook_python": sys.executable, "ansible_inventory_sources": ["inventory"]}
+        variables = with_real_hostvars(variables)
         action = make_action(_series, {"kind": kind, **ARGUMENTS[kind], **arguments}, check=check, variables=variables)
         action._task.tags = []
         action._task.get_play().get_vars.return_value = {}
@@ -120,7 +121,7 @@ def test_programs_of_different_dialects_get_one_manager_each(playbook, tmp_path)
     (tmp_path / "new").write_bytes(b"/warren.v1.WarrenAPI/ListContainers")
     assert playbook.run("ab", base_binary=str(tmp_path / "old"), new_binary=str(tmp_path / "new")) == INTERRUPTED
     assert "both programs get 1 manager, because one of them is assumed not to run with more" in playbook.said
-    assert yaml.load(playbook.jobs[0]["variables"], yaml.BaseLoader)["warren_load_managers"] == "1"
+    assert inherited_by(playbook.jobs[0]).state.extra_vars["warren_load_managers"] == 1
 
 
 @pytest.mark.parametrize("kind", ARGUMENTS)

@@ -16,6 +16,7 @@ from ansible.template import Templar
 from ansible_collections.warren.load.plugins.action import _series
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.settings import public_variables
+from ansible_collections.warren.load.tests.support.playbook_processes import with_real_hostvars
 
 FILES = {
     "mine.yml": "settings: {services_file: services.yml}\nsteps: [{phase: create}, {tasks: tasks.yml}]\n",
@@ -44,6 +45,7 @@ def series(tmp_path, monkeypatch):
         groups = {"all": ["localhost", *managers], "generators": ["localhost"], "managers": list(managers)}
         variables = own | {"groups": groups, "hostvars": dict.fromkeys(groups["all"], own), "load_series": "repeat"}
         variables |= {"ansible_playbook_python": sys.executable, "ansible_inventory_sources": ["inventory"]}
+        variables = with_real_hostvars(variables)
         arguments = {"kind": "repeat", "playbook": str(tmp_path / "play.yml")}
         task, loader = Mock(args=arguments, check_mode=False, async_val=0, no_log=False, tags=[]), DataLoader()
         task.get_play().get_vars.return_value = {}

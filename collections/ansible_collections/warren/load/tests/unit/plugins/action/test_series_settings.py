@@ -5,21 +5,13 @@
 
 from __future__ import annotations
 
+import base64
 import json
-import os
 from unittest.mock import Mock
 
 import pytest
-from ansible import constants, context
-from ansible.inventory.manager import InventoryManager
-from ansible.parsing.dataloader import DataLoader
-from ansible.parsing.vault import VaultLib, VaultSecret, VaultSecretsContext
-from ansible.playbook.play import Play
-from ansible.template import Templar, trust_as_template
-from ansible.utils.context_objects import CLIArgs
-from ansible.utils.vars import load_extra_vars
-from ansible.vars.hostvars import HostVars
-from ansible.vars.manager import VariableManager
+from ansible import constants
+from ansible.parsing.vault import VaultLib, VaultSecretsContext
 
 from ansible_collections.warren.load.plugins.action import _check_settings, _series
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup, recorded
@@ -27,12 +19,11 @@ from ansible_collections.warren.load.plugins.plugin_utils.qualify import parts
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import collect_secrets
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import plain
 from ansible_collections.warren.load.plugins.plugin_utils.series import driver, launch, method
-from ansible_collections.warren.load.plugins.plugin_utils.settings import evaluation
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
+from ansible_collections.warren.load.tests.support.playbook_processes import SECRETS, Playbook
 
 pytestmark = pytest.mark.slow
 
-SECRETS = [("default", VaultSecret(b"password"))]
 IMAGE, SETTING = "example.org/ours:7", "warren_load_image"
 CIPHERTEXT = VaultLib(SECRETS).encrypt(IMAGE).decode()
 HOSTS = "[managers]\nm1\nm2\nm3\n[generators]\ng\n[all:vars]\nansible_connection=local\nwarren_load_sandbox=true\n"
@@ -62,39 +53,10 @@ SOURCES = {
 }
 
 
-class Playbook:
-    """What one ansible-playbook process sees."""
-
-    def __init__(self, monkeypatch, extra_vars, play_vars="{}", facts=None, hosts="inventory/hosts.ini", **options):
-        given = {
-            "inventory": [os.path.abspath(hosts)],
-            "extra_vars": list(map(trust_as_template, extra_vars)),
-        }
-        monkeypatch.setattr(context, "CLIARGS", CLIArgs(given | options))
-        monkeypatch.setattr(load_extra_vars, "extra_vars", None, raising=False)
-        cluster_lookup._settled_cache.clear()
-        self.loader = DataLoader()
-        self.loader.set_vault_secrets(SECRETS)
-        self.inventory = InventoryManager(self.loader, given["inventory"])
-        self.manager = VariableManager(self.loader, self.inventory)
-        HostVars(self.inventory, self.manager, self.loader)
-        self.play = Play.load(
-            {"hosts": "all", "vars": self.loader.load(trust_as_template(play_vars))}, self.manager, self.loader
-        )
-        self.manager.set_nonpersistent_facts("g", facts or {})
-
-    def seen(self, host="g", **own):
-        variables = self.manager.get_vars(play=self.play, host=self.inventory.get_host(host)) | own
-        return variables, Templar(self.loader, variables), self.loader
-
-    def value(self, name, host="g"):
-        variables, templar, _loader = self.seen(host)
-        return templar.template(variables.get(name))
-
-    def recorded(self):
-        variables, templar, _loader = seen = self.seen(load_scenario="")
-        run = recorded.settings_and_digests(*seen, cluster_lookup.derive(*seen))
-        return plain(run, secrets=collect_secrets(variables, templar.template))
+def recorded_by(run):
+    variables, templar, _loader = seen = run.seen(load_scenario="")
+    settings = recorded.settings_and_digests(*seen, cluster_lookup.derive(*seen))
+    return plain(settings, secrets=collect_secrets(variables, templar.template))
 
 
 class Series:
@@ -110,6 +72,7 @@ class Series:
             (self.folder / name).write_text(text)
         self.parent = Playbook(self.monkeypatch, extra_vars, **sources)
         prepare(self.parent)
+        self.parent.evaluate()
         variables, templar, loader = self.parent.seen(load_series=kind)
         task = Mock(args={"kind": kind, **ARGUMENTS[kind]}, check_mode=False, async_val=0, no_log=False, tags=["ours"])
         task.get_play.return_value = self.parent.play
@@ -124,14 +87,11 @@ class Series:
         self.job = job
         raise KeyboardInterrupt
 
-    def child(self, without=""):
-        assert not any(word.startswith("--inventory") for word in self.job["arguments"])
-        (self.folder / "child").mkdir(exist_ok=True)
-        for name, text in (("stdin.yml", self.job["variables"]), ("child/hosts", self.job["inventory"])):
-            lines = [line for line in text.splitlines() if not (without and line.strip().startswith(without))]
-            (self.folder / name).write_text("\n".join(lines) + "\n")
-        extra_vars = [word.partition("=")[2] for word in self.job["arguments"] if word.startswith("--extra-vars=")]
-        return Playbook(self.monkeypatch, [*extra_vars, "@stdin.yml"], hosts="child/hosts")
+    def child(self, change=lambda _state: None):
+        return Playbook.of_job(self.monkeypatch, self.job, change)
+
+    def sent(self):
+        return json.dumps(self.job["arguments"]).encode() + base64.b64decode(self.job["inheritance"])
 
 
 @pytest.fixture
@@ -151,14 +111,14 @@ def test_a_run_gets_the_setting(series, kind, source):
     assert series.start(kind, **SOURCES[source]) == "started"
     assert series.child().value(SETTING) == IMAGE
     if "vault" in source:
-        assert IMAGE not in json.dumps(series.job)
+        assert IMAGE.encode() not in series.sent()
 
 
 def test_a_secret_inside_a_setting_reaches_no_command_line_and_no_results(series):
     play_vars = f"registry_token: s3cret-of-ours\n{SETTING}: 'example.org/{{{{ registry_token }}}}/ours'"
     assert series.start("repeat", play_vars=play_vars) == "started"
     stored = next(series.folder.glob("results/repeat-*/series.json")).read_text()
-    assert "s3cret" not in json.dumps([series.job["arguments"], stored, series.child().recorded()])
+    assert "s3cret" not in json.dumps([series.job["arguments"], stored, recorded_by(series.child())])
     assert series.child().value(SETTING) == "example.org/s3cret-of-ours/ours"
 
 
@@ -192,7 +152,7 @@ def test_facts_reach_only_the_host_that_has_them(series):
 
     assert series.start("repeat", inventory="ansible_user=root", prepare=prepare) == "started"
     child = series.child()
-    assert [child.value(name, "m1") for name in facts] == ["/logs/m1", "ops", "192.0.2.1", None]
+    assert [child.value(name, "m1") for name in facts] == ["/logs/m1", "ops", "192.0.2.1", "s3cret"]
     assert [child.value(name, "m2") for name in facts] == [None, "root", None, None]
 
 
@@ -215,7 +175,7 @@ def test_hosts_and_groups_of_earlier_plays_reach_the_runs(series):
 def test_a_connection_variable_may_refer_to_the_import_s_variables_and_stays_encrypted(series):
     inventory = "ansible_become_password={{ sudo_pw }}"
     assert series.start("repeat", inventory=inventory, play_vars=vaulted("sudo_pw")) == "started"
-    assert IMAGE not in json.dumps(series.job)
+    assert IMAGE.encode() not in series.sent()
     assert series.child().value("ansible_become_password", "m1") == IMAGE
 
 
@@ -243,7 +203,6 @@ RANDOM = "{{ 1000000 | random }}"
     ],
 )
 def test_a_setting_is_evaluated_once(series, source):
-    evaluation.forget()
     assert series.start("repeat", **source) == "started"
 
     def seed(host):
@@ -251,8 +210,9 @@ def test_a_setting_is_evaluated_once(series, source):
         return public_variables(templar, loader, variables).get("seed")
 
     first = seed("g")
-    assert (seed("g"), seed("m1"), int(series.child().value("warren_load_seed"))) == (first, first, first)
-    evaluation.forget()
+    with pytest.MonkeyPatch.context() as series.monkeypatch:
+        assert (seed("g"), seed("m1"), int(series.child().value("warren_load_seed"))) == (first, first, first)
+    series.parent.evaluate()
     assert seed("g") != first
 
 
@@ -274,12 +234,16 @@ def test_a_run_that_lost_a_setting_is_an_error(series, monkeypatch, kind, lost):
     sources = {"play_vars": f"{SETTING}: {IMAGE}\nwarren_load_give_up: true"}
     errors = []
 
+    def lose(state):
+        state.play_vars.pop(lost, None)
+        state.remove_hosts(["m3"] if lost == "managers" else [])
+
     def run(self):
         with pytest.raises(KeyboardInterrupt):
             self._start(self._next_sides())
         (((spec,), _earlier_runs),) = self._in_flight.values()
         with pytest.MonkeyPatch.context() as series.monkeypatch:
-            results = {"run": series.child(without=lost.replace("managers", "m3: null")).recorded()}
+            results = {"run": recorded_by(series.child(lose))}
         errors.append(self.verify(spec, results))
         raise KeyboardInterrupt
 

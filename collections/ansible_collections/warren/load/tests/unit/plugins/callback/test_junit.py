@@ -20,6 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.junit import re
 
 def result(action, data=None, *, name="a task", host="gen", uuid="1"):
     task = SimpleNamespace(action=action, resolved_action=action, args={}, _uuid=uuid, get_name=lambda: name)
+    task.get_path = lambda: "/ours.yml:1"
     return SimpleNamespace(task=task, host=host_named(host), result=data or {})
 
 
@@ -36,7 +37,7 @@ class Play:
         self._variables = variables or {}
 
     def get_variable_manager(self):
-        return SimpleNamespace(get_vars=lambda play, host, task=None: self._variables)
+        return SimpleNamespace(get_vars=lambda **_scope: self._variables, _inventory=SimpleNamespace(get_host=str))
 
     def get_loader(self):
         return None

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Only ansible_compat.py uses Ansible's private API, and nothing patches Ansible."""
+"""Only ansible_compat.py and ansible_state.py use Ansible's private API, and nothing patches Ansible."""
 
 from __future__ import annotations
 
@@ -83,7 +83,8 @@ def violations(source):
 def test_no_other_file_uses_private_names():
     files = [*COLLECTION.glob("plugins/**/*.py"), *COLLECTION.parents[3].glob("plugins/**/*.py")]
     found = {str(file): violations(file.read_text(encoding="utf-8")) for file in files}
-    assert found.pop(str(COLLECTION / "plugins/plugin_utils/_common/ansible_compat.py"))
+    for name in ("ansible_compat.py", "ansible_state.py"):
+        assert found.pop(str(COLLECTION / "plugins/plugin_utils/_common" / name))
     assert {file: names for file, names in found.items() if names} == {}
 
 
@@ -127,7 +128,7 @@ class ActionModule(compat.QuotedAsyncPython):
             "extra": sorted(compat.load_extra_vars(self._loader)),
             "raw": [raw["sum"].startswith("{"), template(raw["sum"])],
             "pipelines": compat.is_pipelining_enabled(self),
-            "host": compat.first_host(self._task).name,
+            "host": compat.variables_of_host(self._task.get_play(), "node")["inventory_hostname"],
             "parsed": [path.rpartition("/")[2] for path in compat.parsed_inventories(task_vars["hostvars"])],
             "id": compat.task_id(self._task) == compat.task_id(self._task.copy()),
             "modules": compat.modules_in("right.yml", self._task, self._loader),

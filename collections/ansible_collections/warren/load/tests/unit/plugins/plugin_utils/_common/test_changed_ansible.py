@@ -117,7 +117,6 @@ def test_other_missing_attributes_have_fallbacks(monkeypatch):
     monkeypatch.setattr(compat, "context", SimpleNamespace(CLIARGS={"args": ["soak.yml"]}))
     assert compat.playbook_path(object()) == "soak.yml"
     assert compat.task_id(SimpleNamespace(get_path=lambda: "own.yml:3")) == "own.yml:3"
-    assert compat.first_host(SimpleNamespace(get_variable_manager=object)) is None
     assert compat.is_pipelining_enabled(without("_is_pipelining_enabled"))
     for action in (without("_parse_returned_data"), Mock(_parse_returned_data=lambda *_: object())):
         assert compat.module_result(action, "", {"said": 1, "_ansible_x": 2}) == {"said": 1}

@@ -276,7 +276,7 @@ def test_the_default_inventory_and_unparsable_variables_are_not_repeated(monkeyp
 def test_a_child_run_repeats_its_parents_variables_without_the_vaulted_ones(monkeypatch):
     variables = {"services": 5, "token": object(), command_line.FROM_PARENT: ["services", "token"]}
     monkeypatch.setattr(command_line, "load_extra_vars", lambda: variables | {"other": 1})
-    assert command_line._variables("@/pipes/variables-of-the-parent.yml") == variables | {"token": command_line.REMOVED}
+    assert command_line._variables(f"{command_line.FROM_PARENT}=") == variables | {"token": command_line.REMOVED}
 
 
 def test_sudo_is_told_where_the_users_own_collections_are(monkeypatch, tmp_path):

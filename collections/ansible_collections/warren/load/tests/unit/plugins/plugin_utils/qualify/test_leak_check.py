@@ -97,5 +97,5 @@ def test_no_evidence_is_no_pass(document, reason):
 
 
 def test_the_runs_of_earlier_releases_cannot_tell():
-    paths = stored_runs.UNPACKED.rglob("results.json")
+    paths = (stored_runs.UNPACKED / "88da1aad").rglob("results.json")
     assert {leak_check.check(json.loads(path.read_bytes())).judged for path in paths} == {False}

@@ -161,7 +161,8 @@ def test_a_job_in_namespaces_leaves_no_process_and_no_folder(cluster, tmp_path):
     script = f"mkdir {isolation.folder}; exec 3>{held}; readlink /proc/self/ns/net >&3; setsid sleep 600 >&3 2>&3 &"
     play = tmp_path / "play.yml"
     play.write_text(f"- {{hosts: localhost, gather_facts: false, tasks: [raw: {script!r}]}}")
-    job = launch.new_job(str(play), ["--inventory=localhost,", "--connection=local"], {}, tmp_path / "log")
+    job = {"playbook": str(play), "arguments": ["--inventory=localhost,", "--connection=local"]}
+    job |= {"log": str(tmp_path / "log"), "own_cluster": False, "collections": []}
     with launch.Supervisors() as supervisors:
         supervisors.start("outage", job, isolation=isolation)
         assert supervisors.wait(lambda _key, _line: None) == ("outage", 0)

@@ -207,10 +207,11 @@ def test_ab_needs_a_new_cluster_for_each_run(changes, running, words):
         request.check_cluster("ab", CLUSTER | changes, running)
 
 
-def test_runs_inherit_the_command_line_except_the_inventory():
+def test_runs_inherit_the_command_line():
     options = {"inventory": ("a", "b c"), "extra_vars": ("x=1", "@v.yml"), "become": True, "ssh_common_args": "-o A=b"}
     assert launch.inherited_arguments(options | {"subset": None, "tags": ("all",)}) == [
-        *("--become", "--extra-vars=x=1", "--extra-vars=@v.yml"),
+        *("--become", "--inventory=a", "--inventory=b c", "--extra-vars=x=1", "--extra-vars=@v.yml"),
+        "--extra-vars=_load_from_parent=",
         "--ssh-common-args=-o A=b",
     ]
     for prompt in ({"ask_vault_pass": True}, {"vault_ids": ["dev@prompt"]}):

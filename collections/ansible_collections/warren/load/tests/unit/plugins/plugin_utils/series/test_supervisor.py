@@ -16,7 +16,8 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils._run import planning
-from ansible_collections.warren.load.plugins.plugin_utils.series import launch, supervisor
+from ansible_collections.warren.load.plugins.plugin_utils.series import inheritance, launch, supervisor
+from ansible_collections.warren.load.tests.support.playbook_processes import Playbook
 
 PLAYBOOK = """
 - hosts: localhost
@@ -53,7 +54,9 @@ def test_a_run_receives_secrets_and_no_file_holds_them(tmp_path, temporary, monk
 
     arguments = ["--inventory=localhost,", "--connection=local", "--extra-vars=api_password=overridden"]
     job = {"playbook": str(tmp_path / "play.yml"), "arguments": arguments, "log": str(log)}
-    job["variables"] = "api_password: s3cret-given"
+    with monkeypatch.context() as patch:
+        variables = Playbook(patch, inventory=[os.devnull]).seen("localhost")[0]
+    job["inheritance"] = inheritance.of_parent(variables, {}, {}).encoded({"api_password": "s3cret-given"})
     with launch.Supervisors() as supervisors:
         supervisors.start("run", job | {"own_cluster": False, "collections": []})
         assert supervisors.wait(heard) == ("run", 2)
@@ -102,10 +105,10 @@ def test_a_run_is_killed_when_the_controller_closes_stdin(tmp_path):
 
 def test_the_run_and_its_cleanup_each_read_all_variables_and_leave_no_temporary_file(monkeypatch):
     monkeypatch.setattr(os, "environ", dict(os.environ))
-    job = {"variables": "padding: " + "x" * 200_000, "inventory": "all: {}"}
-    with supervisor._private_folder(job) as arguments:
-        pipes = [Path(argument.partition("=")[2].removeprefix("@")) for argument in arguments]
-        assert [[pipe.read_text() for pipe in pipes] for _reader in range(3)] == [list(job.values())] * 3
+    job = {"inheritance": "x" * 200_000}
+    with supervisor._private_folder(job):
+        pipe = Path(os.environ[supervisor.PIPE_VARIABLE])
+        assert [pipe.read_text() for _reader in range(3)] == [job["inheritance"]] * 3
         (left := Path(os.environ["ANSIBLE_LOCAL_TEMP"], "checked.json")).write_text("decrypted")
     assert not left.parent.exists()
 

@@ -1,0 +1,25 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Evaluate the templates of the settings. Documented in plugins/modules/_evaluate.py."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import hosts_in_use
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
+from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.settings import evaluation
+
+
+class ActionModule(ControllerAction):
+    spec = documented_spec(__name__)
+
+    def act(self, options: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, object]:
+        values = evaluation.Values.of_series(task_vars) if options["anew"] else evaluation.Values.of(task_vars)
+        play = self._task.get_play()
+        scopes = (ansible_compat.variables_of_host(play, host, self._task) for host in hosts_in_use(task_vars))
+        evaluation.evaluate(values, scopes, self._templar, ansible_compat.load_extra_vars(self._loader))
+        return {"changed": False, **values.as_result()}
