@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+import hashlib
+
 
 def image_name_error(image: str, setting: str = "warren_load_image") -> str:
     """Check that ``image`` is a fully qualified image name. Return an error message if it is not, or else "".
@@ -26,6 +28,11 @@ def image_name_error(image: str, setting: str = "warren_load_image") -> str:
         f"{setting} is {image!r}, which {problem}: Warren does not expand short image names, so workers could never "
         f"pull the image; use the full name, such as {full_name}."
     )
+
+
+def fingerprint(image: str) -> str:
+    """Return a text by which an image name can be recognized without being stored."""
+    return hashlib.sha256(image.encode()).hexdigest()
 
 
 # Deprecated aliases

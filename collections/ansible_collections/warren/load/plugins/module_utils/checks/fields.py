@@ -13,6 +13,7 @@ if t.TYPE_CHECKING:
 Fields = dict[str, t.Any]  # the arguments of a protobuf message; None stands for a value that is not known
 
 CANARY_VARIABLES = ("KEPT", "CHANGED", "REMOVED", "ADDED")  # the value of any other variable may be a secret
+SERVICE_NAMES = ("name", "service_name")  # the fields that say which service a record belongs to
 MAX_SHOWN = 3
 
 
@@ -23,7 +24,14 @@ class Difference(t.NamedTuple):
 
 
 def differences(record: object, written: Mapping[str, t.Any], prefix: str = "") -> Iterator[Difference]:
-    """Yield the written fields that the record has with another value. Ports and networks may be in any order."""
+    """Yield the written fields that the record has with another value. Ports and networks may be in any order.
+
+    A record with another service's name yields only that name, because its other fields may be somebody's secrets.
+    """
+    for name in () if prefix else SERVICE_NAMES:
+        if written.get(name) not in (None, returned_name := getattr(record, name, None)):
+            yield Difference(name, repr(returned_name), repr(written[name]))
+            return
     for name, value in written.items():
         returned = getattr(record, name)
         if value is None:
@@ -61,7 +69,7 @@ def fields_of(record: t.Any, names: Iterable[str]) -> Fields:
 
 def describe(wrong_fields: Sequence[Difference]) -> str:
     """Return a phrase such as "image 'a' instead of 'b'", with the first difference of each top-level field."""
-    if wrong_fields[0].field == "name":  # the other fields are those of another service
+    if wrong_fields[0].field == "name":  # up to release 0.9, results also have the other service's fields
         wrong_fields = wrong_fields[:1]
     first_by_field: dict[str, Difference] = {}
     for difference in wrong_fields:

@@ -29,6 +29,7 @@ from ansible_collections.warren.load.plugins.module_utils.common.observing impor
 
 from . import node_states
 from .events import WrongReplyEvent
+from .fields import SERVICE_NAMES
 from .reply_checks import MAX_EXAMPLES, ReplySummary
 
 if t.TYPE_CHECKING:
@@ -275,9 +276,10 @@ async def _describe_defect(leader: Client, read: _Read, records: Sequence[object
 def _describe_difference(returned: Fields, before: Fields, after: Fields, ignored: frozenset[str]) -> str:
     """Describe the first field in which the record ``returned`` differs from the listed record, or return "".
 
-    Fields that changed between the list replies ``before`` and ``after`` are skipped.
+    Fields that changed between the list replies ``before`` and ``after`` are skipped. The name comes first, so that no
+    other field of somebody else's service is shown.
     """
-    for name in sorted({*returned, *before} - ignored):
+    for name in (*SERVICE_NAMES, *sorted({*returned, *before} - ignored)):
         value, expected = returned.get(name), before.get(name)
         if value != expected == after.get(name):
             # Show only strings and numbers, because other fields, such as environment variables, may hold secrets.

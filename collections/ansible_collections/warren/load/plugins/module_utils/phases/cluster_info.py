@@ -20,6 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     WarrenError,
     is_transient,
 )
+from ansible_collections.warren.load.plugins.module_utils.api.images import fingerprint
 from ansible_collections.warren.load.plugins.module_utils.api.members import is_issued_to
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import owning_run, run_id_of_claim
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
@@ -137,7 +138,7 @@ async def read_state(cluster: Cluster, leader_timeout: float, tell_containers: b
         "orphans": sum(container.service_id not in service_ids for container in containers),
         "services": len(services),
         "services_foreign": (foreign := foreign_service_names(services)),
-        "_foreign_images": sorted({service.image for service in services if service.name in foreign}),
+        "_foreign_images": sorted({fingerprint(service.image) for service in services if service.name in foreign}),
         "leftovers": count_by_run(services, containers),
         "claims": [dataclasses.asdict(claim) for claim in claims],
         "time": leaders_time(nodes),

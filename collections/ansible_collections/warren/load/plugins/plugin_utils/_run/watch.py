@@ -11,6 +11,7 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Sequence
 
+from ansible_collections.warren.load.plugins.module_utils.api.images import fingerprint
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Process, Profiler, Sampler
@@ -242,7 +243,7 @@ def _strays(run: Run, name: str) -> dict[str, list[str]] | None:
     """
     snapshots = [reply["_containers"] for reply in run.state.watched[name]["samplers"] if "_containers" in reply]
     foreign_images = run.state.preflight.get("_foreign_images", ())
-    images = [image for image in run.settings["images"] if image not in foreign_images]
+    images = [image for image in run.settings["images"] if fingerprint(image) not in foreign_images]
     if not (snapshots and images and run.nodes.runtimes[name]["exclusive"]):
         return None
     return {"images": images, "before": snapshots[0]}

@@ -80,6 +80,17 @@ def test_every_field_is_compared(method, field):
     assert all(text.startswith(method) and field in text and "private" not in text for text in found["examples"])
 
 
+@pytest.mark.parametrize(("method", "field"), [("GetService", "name"), ("GetContainer", "service_name")])
+def test_only_the_name_of_another_service_is_shown(method, field):
+    def mix_up(called, record):
+        if called == method:
+            record.MergeFrom(type(record)(image="private", **{field: "shop"}))
+
+    examples = Leader(mix_up).check()["examples"]
+    assert examples
+    assert all("'shop'" in text for text in examples)
+
+
 def test_a_single_wrong_reply_counts():
     calls = itertools.count()
     leader = Leader(lambda method, record: method == "GetService" and not next(calls) and record.ClearField("mode"))

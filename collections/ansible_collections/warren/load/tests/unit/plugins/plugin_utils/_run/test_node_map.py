@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.api.images import fingerprint
 from ansible_collections.warren.load.plugins.plugin_utils._run import builds, guards, memory_fit
 from ansible_collections.warren.load.tests.support.runs import Tasks
 
@@ -128,7 +129,7 @@ def test_cleanup_stops_the_profiler_in_the_folder_that_a_run_uses(inspected):
 def test_unrecorded_containers_are_removed_only_if_they_can_be_nobody_elses(inspected, foreign, images, removed):
     tasks = inspected(report(BOSS, HYBRID, foreign=foreign), image="a/b:1")
     tasks.host.answers["sampler"]["_containers"] = ["old"]
-    tasks.host.answers["preflight"]["_foreign_images"] = images
+    tasks.host.answers["preflight"]["_foreign_images"] = list(map(fingerprint, images))
     tasks("watch", BOSS)
     tasks("prepare")
     tasks.run().state.cleanup = {"containers": {"services": []}, "measurements": {"services_left": 0}}
