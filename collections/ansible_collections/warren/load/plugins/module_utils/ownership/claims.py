@@ -19,6 +19,7 @@ import contextlib
 import dataclasses
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api.cluster import require_name
 from ansible_collections.warren.load.plugins.module_utils.api.errors import AlreadyExists, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import claim_name, run_id_of_claim
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
@@ -117,7 +118,10 @@ class Claimant:
         if created.service is None:
             raise created.error or WarrenError("the cluster could not be claimed")
         claims = claims_among(await retries(Observer(cluster, leader_only=True).services))
-        own_index = next((index for index, claim in enumerate(claims) if claim.service_id == created.service.id), 0)
+        own_key = created.service.id, self.run_id
+        own_index = next(
+            (index for index, claim in enumerate(claims) if (claim.service_id, claim.run_id) == own_key), 0
+        )
         try:
             self.check(claims[:own_index], now)
         except Claimed:
@@ -154,6 +158,7 @@ async def renewing(cluster: Cluster, run_id: str | None) -> AsyncIterator[None]:
             with contextlib.suppress(WarrenError):
                 request = message("GetServiceRequest")(name=claim_name(run_id))
                 claim = (await cluster.read("GetService", request, timeout=RENEWAL_DEADLINE)).service
+                require_name(claim, request.name, "GetService")
                 await cluster.write("UpdateService", message("UpdateServiceRequest")(id=claim.id), RENEWAL_DEADLINE)
             await stop.pause(RENEWAL_INTERVAL)
 

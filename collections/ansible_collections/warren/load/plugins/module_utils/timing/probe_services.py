@@ -292,9 +292,13 @@ class ProbeServices:
         if stamps := [nanoseconds(record.created_at) / 1e9 for record in records if record.node_id]:
             probe.placed, probe.polled = min(stamps), time.monotonic()
             self._pending.remove(probe)
-            await self._delete(probe)
+            await self._delete(probe, is_confirmed=any(record.service_name == probe.name for record in records))
 
-    async def _delete(self, probe: Probe) -> None:
+    async def _delete(self, probe: Probe, *, is_confirmed: bool = False) -> None:
+        """Delete a probe, once a read has shown its id under its name. Otherwise the cleanup finds it by its name."""
+        if not (is_confirmed or await self._confirm(probe)):
+            self._failed_deletes += 1
+            return
         self._reporter.event("delete", ids=[probe.id])
         try:
             with contextlib.suppress(NotFound):
@@ -304,6 +308,14 @@ class ProbeServices:
             self._failed_deletes += 1
         else:
             self._reporter.event("deleted", ids=[probe.id])
+
+    async def _confirm(self, probe: Probe) -> bool:
+        request = message("GetServiceRequest")(id=probe.id)
+        try:
+            service = (await self._cluster.read("GetService", request, timeout=self._timeout(10.0))).service
+        except WarrenError:
+            return False
+        return (service.id, service.name) == (probe.id, probe.name)
 
     async def _pause(self, seconds: float) -> bool:
         """Sleep for ``seconds`` or until the window ends. Return False if the window has ended."""

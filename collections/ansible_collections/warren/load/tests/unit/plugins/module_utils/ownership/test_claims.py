@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import time
 import typing as t
 from types import SimpleNamespace
@@ -18,6 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.common.retries import 
 from ansible_collections.warren.load.plugins.module_utils.ownership import claim, claims
 from ansible_collections.warren.load.plugins.module_utils.phases import cleanup
 from ansible_collections.warren.load.plugins.module_utils.removal import purge
+from ansible_collections.warren.load.tests.support.virtual_clock import VirtualClock
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import OTHER_RUN_ID, RUN_ID
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.test_cleanup import fill, ticking
 
@@ -129,6 +131,34 @@ def test_a_run_renews_its_claim_until_its_phase_is_over(cluster, monkeypatch):
     take(cluster, claimant())
     asyncio.run(phase())
     assert {method for method, _request in cluster.writes} == {"UpdateService"}
+
+
+def test_a_renewal_writes_to_no_other_service(cluster, monkeypatch):
+    async def read(*_request, **_options):
+        return SimpleNamespace(service=shop)
+
+    async def phase():
+        async with claims.renewing(cluster, RUN_ID):
+            await asyncio.sleep(1)
+
+    VirtualClock().install(monkeypatch)
+    shop = cluster.add_service("shop")
+    monkeypatch.setattr(cluster, "read", read)
+    asyncio.run(phase())
+    assert cluster.writes == []
+
+
+def test_a_claim_is_not_released_by_an_id_that_the_list_has_under_another_name(cluster, monkeypatch):
+    async def create_service(request, deadline):
+        created = await create(request, deadline)
+        return created._replace(service=SimpleNamespace(name=request.name, id=others[1].id))
+
+    create = cluster.create_service
+    others = [cluster.add_service(f"wl-{run_id}-claim") for run_id in (OTHER_RUN_ID, "20261122-101010-00bb")]
+    monkeypatch.setattr(cluster, "create_service", create_service)
+    with contextlib.suppress(claims.Claimed):
+        asyncio.run(claimant().take(cluster, time.time(), Retries(Query(10.0))))
+    assert others[1].id in cluster.services
 
 
 def test_a_phase_goes_on_where_the_claim_cannot_be_renewed(cluster, monkeypatch):

@@ -32,6 +32,7 @@ from ansible_collections.warren.load.plugins.module_utils.timing.probe_results i
     measurements,
     probe_times,
 )
+from ansible_collections.warren.load.tests.support.lookups import look_up
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import OTHER_RUN_ID, RUN_ID
 
 pytestmark = pytest.mark.usefixtures("virtual_clock")
@@ -51,6 +52,8 @@ def scheduler(cluster, monkeypatch):
     async def read(method, request=None, timeout=10.0):
         if controls.error:
             raise controls.error
+        if method == "GetService":
+            return look_up(cluster, method, request)
         assert (method, bool(request.service_id)) == ("ListContainers", True)
         if not controls.stopped:
             cluster.add_container(cluster.services[request.service_id], delay=0.5, state="pending")
@@ -141,6 +144,18 @@ def test_a_probe_that_is_never_placed_counts_with_the_time_waited(run_phase, clu
     assert probes["scheduling_latency"]["max"]["value"] >= 0.3
     assert probes["scheduling_latency"]["p99"]["at_least"]
     assert cluster.services == {}
+
+
+def test_an_unplaced_probe_is_not_deleted_by_an_id_that_only_its_create_gave(
+    run_phase, cluster, scheduler, monkeypatch
+):
+    async def create_service(request, _deadline):
+        return Created("created", message("Service")(id=shop.id, name=request.name), 1, None)
+
+    shop, scheduler.stopped = cluster.add_service("shop", replicas=0), True
+    monkeypatch.setattr(cluster, "create_service", create_service)
+    run_phase(latency, options())
+    assert cluster.writes == []
 
 
 def test_polls_that_fail_prove_nothing_about_the_scheduler(run_phase, scheduler):
