@@ -6,7 +6,8 @@
 A line of the log has a time and one of these events:
 
     start ID        the worker reports the container as running from now on
-    stop ID         it no longer does
+    ack ID          the manager has acknowledged the first heartbeat that did so
+    stop ID         the worker no longer reports it as running
     exit ID NODE    the container ended, although Warren had not asked for that
     miss NODE       a heartbeat failed
 
@@ -24,7 +25,7 @@ from collections.abc import Collection, Iterator
 NAME = "containers.log"
 KILL_REQUEST = "kill"  # has one container id on each line
 WITH_CODE_0 = ":0"  # follows the id of a container that is to exit successfully
-_LINE = re.compile(r"(\d{1,12}\.\d+) (start|stop|exit|miss) (\S+)(?: (\S+))?\n")
+_LINE = re.compile(r"(\d{1,12}\.\d+) (start|ack|stop|exit|miss) (\S+)(?: (\S+))?\n")
 
 
 def path_beside(stats_file: str, name: str = NAME) -> str:
@@ -41,6 +42,9 @@ class Writer:
 
     def add(self, container_id: str, runs: bool) -> None:
         self._lines.append(f"{time.time():.3f} {'start' if runs else 'stop'} {container_id}\n")
+
+    def add_ack(self, container_id: str) -> None:
+        self._lines.append(f"{time.time():.3f} ack {container_id}\n")
 
     def add_exit(self, container_id: str, node_id: str) -> None:
         self._lines.append(f"{time.time():.3f} exit {container_id} {node_id}\n")
@@ -81,6 +85,23 @@ def read_exits(stats_file: str, since: float) -> tuple[dict[str, tuple[str, floa
         elif event == "miss" and timestamp >= since:
             misses.setdefault(subject, []).append(timestamp)
     return exits, {node: misses[node] for node, _at in exits.values() if node in misses}
+
+
+def read_acks(stats_file: str) -> tuple[dict[str, float], float]:
+    """Return ``(acks, time of the last failed heartbeat, or 0)``.
+
+    ``acks`` maps the id of each container that still runs to when the manager first acknowledged that it does.
+    """
+    acks: dict[str, float] = {}
+    last_miss = 0.0
+    for timestamp, event, subject, _node in _events(stats_file):
+        if event == "ack":
+            acks[subject] = timestamp
+        elif event == "miss":
+            last_miss = timestamp
+        elif event in ("stop", "exit"):
+            acks.pop(subject, None)
+    return acks, last_miss
 
 
 def take_kill_request(stats_file: str) -> list[str]:

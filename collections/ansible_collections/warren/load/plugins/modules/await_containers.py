@@ -27,6 +27,8 @@ description:
   - The module gives up early if the scheduler has placed nothing for 90 s, or if, at the pace of the last 120 s, the
     remaining containers would need more than 1.5 times the time left. Workers that may still be pulling an image get
     until the deadline.
+  - In a playbook's run, it also gives up on containers that Warren lists as pending for 60 s after acknowledging their
+    start to hollow workers on the generator, unless Warren shows signs of being slow.
   - With O(limits), it asks for profiles when the wait stalls or will miss the deadline, at most three times.
   - If a container never appears, the time that the module waited for it is used as both its scheduling latency and its
     create-to-running time. The percentiles are then lower bounds.
@@ -77,6 +79,10 @@ options:
       How many times faster than normal the server's timers run. Probe services are polled faster by the same factor.
     type: float
     default: 1.0
+  _hollow_workers:
+    description: Private to the collection. The pid file of the hollow workers on this host, beside which is their log.
+    type: path
+    version_added: 0.10.0
 """
 
 EXAMPLES = r"""
@@ -96,6 +102,8 @@ measurements:
       expected containers that were not placed or did not run, and C(missing) gives the reasons, if known.
     - C(unplaced_for) is for how many seconds replicas had lacked a record when the phase ended, while a manager
       answered and a worker was ready.
+    - C(ignored_reports) counts the C(containers) that hollow workers had reported as running, and that Warren still
+      listed as pending C(seconds) later. It is null unless the module gave up for that reason.
     - C(ever_running) counts the expected containers that were seen running. C(failed_starts) counts by node those that
       ended before that, and C(start_errors) counts the errors in their records.
     - C(ticks) is a time series of how many containers were requested, placed on a node, and seen running. In that
@@ -116,6 +124,7 @@ measurements:
     unscheduled: 0
     unplaced_for: 0.0
     not_running: 0
+    ignored_reports: null
     ever_running: 150
     failed_starts: {}
     start_errors: {}
@@ -197,6 +206,7 @@ ARGUMENTS: Arguments = {
     "probes": {"type": "int", "default": 0},
     "probe_image": {"type": "str", "default": ""},
     "clock_factor": {"type": "float", "default": 1.0},
+    "_hollow_workers": {"type": "path"},
 }
 
 

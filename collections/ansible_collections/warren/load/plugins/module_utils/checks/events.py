@@ -48,6 +48,8 @@ KILLED = "killed"
 # The journal event at the end of a step that wrote to the services in ``ids`` from ``since`` on. ``altered`` has the
 # names of the fields that changed although it did not write them, by service id, and ``gone`` the lost services.
 COMPARED = "compared"
+# The journal event of a wait that gave up, because Warren did not list the starts that it had acknowledged.
+REPORTS_IGNORED = "reports-ignored"
 WRONG_REPLY = "wrong-reply"
 CREATING_PHASES = ("create", "hold")  # their options describe the services
 

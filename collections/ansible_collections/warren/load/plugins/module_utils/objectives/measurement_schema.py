@@ -642,7 +642,14 @@ MEASUREMENTS = Fields(
         "workers": Fields({"lost": Leaf("nodes"), "lost_names": Items(Leaf())}),
         "failing": _FAILING,
         "defect_signs": _DEFECT_SIGNS,
-        "rpcs": Fields({"rows": Items(_RPC), "refused": Leaf("calls")}),
+        "rpcs": Fields(
+            {
+                "rows": Items(_RPC),
+                "refused": Leaf("calls"),
+                "waited": Fields({"start": Leaf(), "end": Leaf()}),
+                "cpu_shortage": Leaf(),
+            }
+        ),
         "sites": Items(_SITE),
         "capture_errors": Items(Leaf()),
         "leaks": _LEAKS,
@@ -736,6 +743,7 @@ MEASUREMENTS = Fields(
                 "unscheduled": Leaf("containers"),
                 "unplaced_for": Leaf("s"),
                 "not_running": Leaf("containers"),
+                "ignored_reports": Fields({"containers": Leaf("containers"), "seconds": Leaf("s")}),
                 "ever_running": Leaf("containers"),
                 "failed_starts": _COUNTS,
                 "start_errors": _COUNTS,

@@ -16,6 +16,7 @@ from collections import Counter, defaultdict
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
 from ansible_collections.warren.load.plugins.module_utils.checks import lost_writes
+from ansible_collections.warren.load.plugins.module_utils.checks.events import REPORTS_IGNORED
 from ansible_collections.warren.load.plugins.module_utils.checks.ledger import Ledger
 from ansible_collections.warren.load.plugins.module_utils.checks.placement import (
     Sizes,
@@ -46,12 +47,13 @@ from ansible_collections.warren.load.plugins.module_utils.timing.probe_services 
 from ansible_collections.warren.load.plugins.module_utils.timing.slow_calls import profile_probes_if_slow
 from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
-from .await_pace import ProgressMonitor, Unplaced
+from .await_pace import HollowReports, ProgressMonitor, Unplaced
 from .await_report import (
     TickRow,
     add_tick_intervals,
     adjust_for_polling,
     container_timeline,
+    describe_ignored_reports,
     explain_missing,
     scheduler_ticks,
 )
@@ -110,6 +112,7 @@ class Options:
     probe_image: str = ""
     clock_factor: float = 1.0
     check_mode: bool = False
+    _hollow_workers: str | None = None
 
     def __post_init__(self) -> None:
         check_run_id(self.run_id)
@@ -117,6 +120,10 @@ class Options:
         check_probes(self.probes, self.probe_image)
         if self.expected is not None:
             check_positive(expected=self.expected)
+
+    @property
+    def hollow_workers(self) -> str | None:
+        return self._hollow_workers
 
     def owns(self, name: str) -> bool:
         """Return whether the phase waits for the service with this name."""
@@ -311,6 +318,10 @@ class _ContainerTracker:
     def placed(self) -> int:
         return sum(record.desired_state == "running" for record in self.records.values())
 
+    def pending_ids(self) -> Iterable[str]:
+        desired_records = (record for record in self.records.values() if record.desired_state == "running")
+        return (record.id for record in desired_records if record.actual_state == "pending")
+
     @property
     def pulling_count(self) -> int:
         """The number of containers that may be waiting for an image pull, as their node has not yet run that image."""
@@ -381,6 +392,7 @@ class _Wait:
         self._pace = ProgressMonitor(self.expected, reporter)
         self._workers = _WorkerMonitor(self._observer, reporter, self._changes)
         self.unplaced = Unplaced()
+        self.reports = HollowReports(options.hollow_workers)
         self.settled = False
         self.longest_interval = options.interval
         self.duration = 0.0
@@ -419,6 +431,7 @@ class _Wait:
                 await self._poll(table)
             except WarrenError as error:
                 self.unplaced.poll_failed()
+                self.reports.poll_failed()
                 self._retries.failed(error)
             self.settled = self._is_settled()
             give_up_reason = await self._reason_to_give_up()
@@ -435,7 +448,7 @@ class _Wait:
     async def _poll(self, table: samples.Table) -> None:
         """List the containers, and write the samples of those that have started. Raises WarrenError."""
         tracker = self.tracker
-        deleted = self.awaited.deleted
+        deleted, sent = self.awaited.deleted, time.time()
         records = await self.poller.containers()
         newly_running = tracker.record_poll([record for record in records if record.service_id not in deleted])
         table.append(samples.lines(_sample_row(record, self.demands, self.stamps, tracker) for record in newly_running))
@@ -446,6 +459,7 @@ class _Wait:
             self.expected = self._pace.expected = self.awaited.count_expected(self.demands)
         lacking = tracker.lacking(self.demands, self._changes)
         self.unplaced.take(tracker.records, lacking, has_ready_worker=self._changes.has_ready_worker)
+        self.reports.take(tracker.pending_ids(), tracker.running_at, sent)
 
     def _is_settled(self) -> bool:
         if self.tracker.running < self.expected:
@@ -463,6 +477,9 @@ class _Wait:
         tracker = self.tracker
         if reason := tracker.reason_to_give_up(self.demands):
             return reason
+        if self.reports.ignored:
+            self._reporter.event(REPORTS_IGNORED, **self.reports.ignored)
+            return "the hollow workers' reports had no effect"
         return self._pace.reason_to_give_up(tracker.running, tracker.placed, tracker.pulling_count)
 
     def _report_progress(self, *, now: bool) -> None:
@@ -537,6 +554,7 @@ def _measurements(
         "unscheduled": times.unscheduled,
         "unplaced_for": wait.unplaced.seconds,
         "not_running": times.not_running,
+        "ignored_reports": wait.reports.ignored,
         **tracker.start_counts(wait.demands, nodes or []),
         "duration": wait.duration,
         "ended": wait.ended_at,
@@ -569,8 +587,10 @@ def _why_missing(wait: _Wait, nodes: list[NodeRecord] | None, unscheduled: int) 
     placed_slots = _by_slot(wait.tracker).keys()
     placed_services = {slot.service for slot in placed_slots}
     skipped = [slot for slot in wait.demands.keys() - placed_slots if slot.service in placed_services]
-    return describe_skipped_nodes(skipped) + explain_missing(
-        wait.tracker.records.values(),
+    sentences = [describe_ignored_reports(wait.reports.ignored)] if wait.reports.ignored else []
+    sentences += describe_skipped_nodes(skipped)
+    return sentences + explain_missing(
+        [record for record in wait.tracker.records.values() if record.id not in wait.reports.ignored_ids],
         nodes,
         unscheduled=unscheduled - len(skipped),
         lost=len(wait.awaited.sizes.keys() - wait.awaited.stamps.keys()),

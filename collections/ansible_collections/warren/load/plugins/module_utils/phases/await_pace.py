@@ -9,10 +9,11 @@ import math
 import time
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils import hollow_log
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import CAPTURE_LEAD, CAPTURE_SECONDS
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Mapping
 
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
@@ -24,6 +25,10 @@ GIVE_UP_WINDOW = 120.0  # give up if the container start rate, averaged over thi
 MARGIN = 1.5  # progress is too slow if finishing would take more than this multiple of the time left
 CAPTURE_INTERVAL = 45.0  # seconds between requests for profiles
 MOST_CAPTURES = 3
+# The seconds that Warren gets to list an acknowledged start, unless the wait has seen that it is slower. v1.6.0 does so
+# before it acknowledges the heartbeat, but another build may commit the reports on a timer.
+LISTING_TIME = 60.0
+LOG_INTERVAL = 5.0  # seconds between reads of the hollow workers' log
 
 
 class Unplaced:
@@ -48,6 +53,50 @@ class Unplaced:
     @property
     def seconds(self) -> float:
         return 0.0 if self._since is None else round(time.monotonic() - self._since, 1)
+
+
+class Unlisted(t.TypedDict):
+    """Containers that Warren lists as pending, ``seconds`` or more after it acknowledged that they run."""
+
+    containers: int
+    seconds: float
+
+
+class HollowReports:
+    """Compares Warren's records with the starts that hollow workers have reported in acknowledged heartbeats.
+
+    ``fleet_file`` is any file of the workers' folder, or None if no hollow workers run on this host.
+    """
+
+    def __init__(self, fleet_file: str | None) -> None:
+        self._fleet_file = fleet_file
+        self._read_at = -math.inf
+        self._answering_since = math.inf
+        self.ignored: Unlisted | None = None
+        self.ignored_ids: set[str] = set()
+
+    def poll_failed(self) -> None:
+        self._answering_since = math.inf
+
+    def take(self, pending_ids: Iterable[str], running_at: Mapping[str, float], sent: float) -> None:
+        """Add a poll that was sent at Unix time ``sent``. ``running_at`` has when each start was first listed.
+
+        Set ``ignored`` once Warren has listed no start for too long, although it answered every poll and heartbeat.
+        """
+        self._answering_since = min(self._answering_since, sent)
+        if not self._fleet_file or sent - self._read_at < LOG_INTERVAL:
+            return
+        self._read_at = sent
+        quiet_since = max([self._answering_since, *running_at.values()])
+        if sent - quiet_since < LISTING_TIME:
+            return
+        acks, last_miss = hollow_log.read_acks(self._fleet_file)
+        slowest = max((listed_at - acks[key] for key, listed_at in running_at.items() if key in acks), default=0.0)
+        cutoff = sent - max(LISTING_TIME, 2 * slowest)
+        unlisted = {key: acks[key] for key in pending_ids if key in acks}
+        if unlisted and max(quiet_since, last_miss, *unlisted.values()) <= cutoff:
+            self.ignored = {"containers": len(unlisted), "seconds": round(sent - max(unlisted.values()), 1)}
+            self.ignored_ids = set(unlisted)
 
 
 class ProgressMonitor:

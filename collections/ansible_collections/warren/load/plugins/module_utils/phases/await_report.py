@@ -26,6 +26,8 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.common.messages import ContainerRecord, NodeRecord
     from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number
 
+    from .await_pace import Unlisted
+
 ROW_SECONDS = 5.0  # default number of seconds covered by each row of the container timeline
 LATE_HEARTBEAT_SECONDS = 10.0  # report a node's heartbeat as late after this many seconds
 # The scheduler is considered busy for this many seconds after it last created a container record.
@@ -226,6 +228,14 @@ def explain_missing(
             "cluster-up reconnects them."
         )
     return messages + _describe_failures(failed)
+
+
+def describe_ignored_reports(ignored: Unlisted) -> str:
+    return (
+        f"Hollow workers reported {pluralize(ignored['containers'], 'container')} as running in acknowledged "
+        f"heartbeats, and Warren kept listing {'it' if ignored['containers'] == 1 else 'them'} as pending for "
+        f"{ignored['seconds']:.0f} s."
+    )
 
 
 def _describe_unscheduled(count: int, ready: list[str] | None, idle_seconds: float) -> str:

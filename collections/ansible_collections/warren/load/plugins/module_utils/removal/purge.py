@@ -40,6 +40,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.schema import mess
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import PURGE_MARK
 from ansible_collections.warren.load.plugins.module_utils.checks import lost_writes
+from ansible_collections.warren.load.plugins.module_utils.checks.events import REPORTS_IGNORED
 from ansible_collections.warren.load.plugins.module_utils.common.container_ids import ContainerRecorder
 from ansible_collections.warren.load.plugins.module_utils.common.observing import Observer
 from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
@@ -154,7 +155,10 @@ class Cleanup:
         self._advanced_at = time.monotonic()  # when Warren last deleted or retired something
         self._retired_count = 0  # how many of the remaining records are marked for shutdown
         self._reports_cut_short = False
-        self._created_ids, self._deleted_at = _journaled_ids(journal.read(reporter.journal.path), options)
+        events = list(journal.read(reporter.journal.path))
+        self._created_ids, self._deleted_at = _journaled_ids(events, options)
+        # The trial purge is a report of a container's state, so a Warren that ignores those would never react to it.
+        self._reports_work = not any(event.get("event") == REPORTS_IGNORED for event in events)
         self._never_listed = self._created_ids - self._deleted_at.keys()
         self._attempts: Counter[str] = Counter()  # the number of answered delete calls, by service id
         self._acknowledged: set[str] = set()
@@ -259,10 +263,13 @@ class Cleanup:
         self.services.update((service.id, service) for service in services)
         self.services_left = {service.id for service in services}
         foreign_ids = {service.id for service in listed if service.name and not self._options.owns(service.name)}
-        our_service_ids = (self._created_ids - foreign_ids) | self.services.keys()
+        created_ids = self._created_ids - foreign_ids
         records, foreign = [], Counter[str]()
         for record in await observer.containers():
-            if record.service_id in our_service_ids or self._options.owns(record.service_name):
+            # An id that only a create has given counts only for a record that does not name its service.
+            name = record.service_name
+            is_named_ours = self._options.owns(name) if name else record.service_id in created_ids
+            if is_named_ours or record.service_id in self.services:
                 records.append(record)
             elif record.desired_state == "running":
                 foreign[record.node_id] += 1
@@ -478,7 +485,8 @@ class Cleanup:
             await self.delete_services()
             return True
         purgeable = sum(record.service_id not in self.services_left for record in self.containers_left.values())
-        if not purgeable or (self.leftovers.discarding and not self.leftovers.waiting):
+        awaits_trial = self.leftovers.waiting and self._reports_work
+        if not purgeable or (self.leftovers.discarding and not awaits_trial):
             self.last_gone = self.last_gone or time.time()
             return time.monotonic() - self.last_delete < SETTLE_TIME and not self.leftovers.discarding
         self.last_gone = None

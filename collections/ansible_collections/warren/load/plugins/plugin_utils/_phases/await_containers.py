@@ -119,6 +119,7 @@ class Await(Phase):
         return {
             "first": options["step"]["first"],
             "ask_after": options["ask_after"] if options["container_hosts"] else None,
+            "_hollow_workers": options["hollow_pid_file"],
             "clock_factor": timing.clock_factor(options),
             **probe_services.arguments(options, spread=False),
         }

@@ -140,6 +140,7 @@ class Fleet:
         self._log = hollow_log.Writer(options.stats_file) if options.stats_file else None
         for worker in self.workers:
             worker.on_change = self._log.add if self._log else None
+            worker.on_ack = self._log.add_ack if self._log else None
             worker.on_exit = self._log.add_exit if self._log else None
         self._started = time.monotonic()
         self._call_timeout = max(MIN_CALL_TIMEOUT, CALL_DEADLINE / options.clock_factor)

@@ -116,6 +116,7 @@ class HollowWorker:
         self.rejected_replies = 0
         self.on_change: Callable[[str, bool], None] | None = None  # gets a container's id, and whether it runs now
         self.on_exit: Callable[[str, str], None] | None = None  # gets the ids of a container and of this worker
+        self.on_ack: Callable[[str], None] | None = None  # gets the id of a container that the manager knows to run
         self.forgotten_stops = 0  # stopped containers that were forgotten before any heartbeat carried them
         self.kept_without_record = 0
         self.poll_request: bytes = message("ListContainersRequest")(node_id=node_id).SerializeToString()
@@ -324,6 +325,8 @@ class HollowWorker:
             container = self.held.get(container_id)
             if container is None or container.state != state:
                 continue
+            if self.on_ack and state == RUNNING and not (container.reported or container.exits):
+                self.on_ack(container_id)
             container.reported = True
             if container.stopped and not self._leaks_shutdowns:
                 self._forget(container_id)

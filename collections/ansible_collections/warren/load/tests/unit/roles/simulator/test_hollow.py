@@ -668,6 +668,19 @@ def test_the_log_says_which_containers_stopped_and_which_run_on(tmp_path):
     assert hollow_log.read_stops(str(tmp_path / "elsewhere/stats.json"), {"told"}) == {}
 
 
+def test_the_log_has_the_starts_that_the_manager_has_acknowledged(tmp_path):
+    stats = str(tmp_path / "stats.json")
+    fleet = Fleet(FleetOptions(("worker-1",), "127.0.0.1:1", stats_file=stats))
+    (hollow,) = fleet.workers
+    hollow.observe(reply(("told", "running", "pending"), ("killed", "running", "pending")), now=0)
+    hollow.mark_acknowledged(*hollow.heartbeats_to_send())
+    hollow.observe(reply(("late", "running", "pending")), now=1)
+    hollow.kill("killed", now=2)
+    hollow.heartbeats_to_send()
+    fleet.write_stats()
+    assert hollow_log.read_acks(stats)[0].keys() == {"told"}
+
+
 def test_a_connection_keeps_no_old_heartbeats():
     async def scenario():
         async with Manager() as manager, connection.Connection(manager.address, PLAINTEXT, Dialect.TASKS) as own:

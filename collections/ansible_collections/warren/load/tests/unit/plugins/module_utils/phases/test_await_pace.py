@@ -7,11 +7,14 @@ from __future__ import annotations
 
 import asyncio
 import itertools
+import time
 import types
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.phases import await_containers, await_pace, create
+from ansible_collections.warren.load.plugins.module_utils import hollow_log
+from ansible_collections.warren.load.plugins.module_utils.api.errors import DeadlineExceeded
+from ansible_collections.warren.load.plugins.module_utils.phases import await_containers, await_pace, cleanup, create
 
 from .conftest import RUN_ID
 
@@ -112,3 +115,64 @@ def test_the_phase_waits_only_for_a_node_that_may_be_pulling(monkeypatch, run_ph
     ran = run_phase(await_containers, await_containers.Options(RUN_ID, interval=0.001), deadline=300)
     assert ran.measurements["settled"] is settled
     assert settled or ran.reporter.ended_early.startswith("1 of 2 containers run, and at the pace")
+
+
+@pytest.fixture
+def wait_for_reported(run_phase, cluster, tmp_path, virtual_clock):
+    """Waits for two pending containers, and calls ``each_second(seconds, records, log)`` before each poll."""
+
+    def wait(each_second=lambda *_state: None, *, acknowledged=True):
+        run_phase(create, create.Options(RUN_ID, 1, 2, "image"))
+        (service,) = cluster.services.values()
+        records = [cluster.add_container(service, state="pending", node=node) for node in ("worker-1", "worker-2")]
+        log, began = hollow_log.Writer(str(tmp_path / "stats.json")), time.time()
+        for record in records:
+            log.add(record.id, runs=True)
+            if acknowledged:
+                log.add_ack(record.id)
+
+        def on_look(_looks):
+            each_second(round(time.time() - began), records, log)
+            log.flush()
+
+        cluster.on_look = on_look
+        options = await_containers.Options(RUN_ID, _hollow_workers=str(tmp_path / "pid.json"))
+        return run_phase(await_containers, options, deadline=300).measurements
+
+    return wait
+
+
+def test_a_wait_ends_early_if_warren_ignores_the_starts_that_it_acknowledged(wait_for_reported):
+    measured = wait_for_reported()
+    assert measured["ignored_reports"] == {"containers": 2, "seconds": pytest.approx(63, abs=3)}
+    assert measured["duration"] < 70
+    (sentence,) = measured["missing"]
+    assert sentence.startswith("Hollow workers reported 2 containers as running in acknowledged heartbeats")
+
+
+def test_the_cleanup_after_such_a_wait_does_not_wait_for_its_own_report(wait_for_reported, run_phase):
+    wait_for_reported()
+    measured = run_phase(cleanup, cleanup.Options(RUN_ID, discard=True), deadline=300).measurements
+    assert (measured["services_deleted"], measured["containers_left_behind"]) == (1, None)
+    assert measured["duration"] < 5
+
+
+def test_a_start_that_warren_never_acknowledged_is_no_evidence(wait_for_reported):
+    assert wait_for_reported(acknowledged=False)["ignored_reports"] is None
+
+
+@pytest.mark.parametrize(
+    ("listed_at", "trouble"),
+    [((55, 55), ""), ((50, 140), ""), ((200, 200), "heartbeats"), ((200, 200), "polls")],
+    ids=["a long timer", "a backlog", "failing heartbeats", "failing polls"],
+)
+def test_a_slow_or_overloaded_warren_is_waited_for(wait_for_reported, cluster, listed_at, trouble):
+    def each_second(seconds, records, log):
+        for record, due in zip(records, listed_at, strict=True):
+            record.actual_state = "running" if seconds >= due else "pending"
+        if seconds % 40 == 0 and trouble == "heartbeats":
+            log.add_miss("worker-1")
+        if seconds % 40 == 5 and trouble == "polls":
+            raise DeadlineExceeded("late")
+
+    assert wait_for_reported(each_second)["settled"]

@@ -66,6 +66,15 @@ def test_services_are_deleted_before_records_fail_or_the_scheduler_would_replace
     assert methods == sorted(methods)  # DeleteService, then UpdateContainerStatus
 
 
+def test_an_id_that_only_a_create_gave_does_not_make_a_container_ours(run_phase, cluster, tmp_path):
+    shop = cluster.add_service("shop")
+    cluster.add_container(cluster.services.pop(shop.id))  # the list omits the service
+    with Reporter(tmp_path, "create", 10, loop.Stop()) as reporter:
+        reporter.event("created", service=f"wl-{RUN_ID}-0001", id=shop.id)
+    run_phase(cleanup, OPTIONS)
+    assert cluster.writes == []
+
+
 def test_only_what_carries_the_run_s_name_is_touched(run_phase, cluster):
     fill(cluster)
     fill(cluster, OTHER_RUN_ID, services=1)
