@@ -216,6 +216,13 @@ def test_a_setting_is_evaluated_once(series, source):
     assert seed("g") != first
 
 
+def test_a_template_inside_a_list_given_with_e_is_evaluated_once(series):
+    extra_vars = [json.dumps({"warren_load_fixed": ["records", "{{ ['orphans', 'placement'][turn] }}"]})]
+    assert series.start("repeat", extra_vars=extra_vars, play_vars="turn: 0") == "started"
+    child = series.child(lambda state: state.play_vars.update(turn=1))
+    assert child.value("warren_load_fixed") == ["records", "orphans"]
+
+
 def test_a_password_that_cannot_be_read_again_is_refused_before_the_first_run(series, monkeypatch):
     assert "/dev/fd/63 can be read only once" in series.start("repeat", vault_password_files=["/dev/fd/63"])
     monkeypatch.setattr(constants, "DEFAULT_VAULT_IDENTITY_LIST", ["ops@prompt"])

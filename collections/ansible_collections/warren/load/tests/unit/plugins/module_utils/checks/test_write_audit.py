@@ -7,6 +7,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.checks import write_audit
+from ansible_collections.warren.load.plugins.module_utils.checks import writes as model
 from ansible_collections.warren.load.plugins.module_utils.checks.write_audit import (
     measurements,
     sentences,
@@ -109,6 +110,16 @@ def test_what_we_may_have_doubled_ourselves_is_counted_apart(kind, attempts, sec
             "1 service is present more than once, possibly because a create with an unknown outcome was retried "
             "(ambiguous: duplicated by Warren or by the retry): a."
         )
+
+
+def test_only_the_acknowledged_deletes_of_canaries_are_counted():
+    def canary(*delete_outcomes):
+        deletes = [model.Write(model.DELETE, {}, 2.0, 3.0, outcome) for outcome in delete_outcomes]
+        return model.Service("canary", [model.Write(model.CREATE, {}, 0.0, 1.0, model.ACKNOWLEDGED), *deletes])
+
+    undeleted = [canary(), canary(model.REFUSED), canary(model.AMBIGUOUS)]
+    assert write_audit.of_canaries(undeleted, None)["deletes"] == 0
+    assert write_audit.of_canaries([*undeleted, canary(model.ACKNOWLEDGED)], None)["deletes"] == 1
 
 
 def test_many_are_told_with_a_few_names():
