@@ -149,6 +149,20 @@ import_redirection:
   ansible_collections.warren.load.plugins.plugin_utils.earlier_runs: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.earlier_runs}
   ansible_collections.warren.load.plugins.plugin_utils.fetching: {redirect: ansible_collections.warren.load.plugins.plugin_utils.actions.fetching}
   ansible_collections.warren.load.plugins.plugin_utils.files: {redirect: ansible_collections.warren.load.plugins.module_utils.files}
+  ansible_collections.warren.load.plugins.plugin_utils.findings.call_rules:
+    redirect: ansible_collections.warren.load.plugins.plugin_utils._released.finding_rules
+  ansible_collections.warren.load.plugins.plugin_utils.findings.container_rules:
+    redirect: ansible_collections.warren.load.plugins.plugin_utils._released.finding_rules
+  ansible_collections.warren.load.plugins.plugin_utils.findings.fault_rules:
+    redirect: ansible_collections.warren.load.plugins.plugin_utils._released.finding_rules
+  ansible_collections.warren.load.plugins.plugin_utils.findings.invariant_rules:
+    redirect: ansible_collections.warren.load.plugins.plugin_utils._released.invariant_rules
+  ansible_collections.warren.load.plugins.plugin_utils.findings.leftover_rules:
+    redirect: ansible_collections.warren.load.plugins.plugin_utils._released.finding_rules
+  ansible_collections.warren.load.plugins.plugin_utils.findings.resource_rules:
+    redirect: ansible_collections.warren.load.plugins.plugin_utils._released.finding_rules
+  ansible_collections.warren.load.plugins.plugin_utils.findings.rules:
+    redirect: ansible_collections.warren.load.plugins.plugin_utils._released.finding_rules
   ansible_collections.warren.load.plugins.plugin_utils.junit: {redirect: ansible_collections.warren.load.plugins.plugin_utils.report.junit}
   ansible_collections.warren.load.plugins.plugin_utils.leaks: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.leaks}
   ansible_collections.warren.load.plugins.plugin_utils.lima_hosts: {redirect: ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_hosts}

@@ -35,8 +35,8 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 from ansible_collections.warren.load.plugins.module_utils.timing import probe_results
 from ansible_collections.warren.load.plugins.module_utils.timing.calling import shortfall, summarize_open_loop
 from ansible_collections.warren.load.plugins.module_utils.timing.probe_services import PLACEMENT_TIMEOUT
+from ansible_collections.warren.load.plugins.plugin_utils._checks.findings import find
 from ansible_collections.warren.load.plugins.plugin_utils._phases.timing import SCAN
-from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 from ansible_collections.warren.load.plugins.plugin_utils.results import probe_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.leaks import leaks
 from ansible_collections.warren.load.plugins.plugin_utils.results.process_figures import merge_sampler_results

@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases import (
     rolling_update,
     scale,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
+from ansible_collections.warren.load.plugins.plugin_utils._checks.findings import find
 from ansible_collections.warren.load.tests.support.phases import run_phase
 from ansible_collections.warren.load.tests.support.worlds import World, simulator
 

@@ -39,26 +39,12 @@ PHASE_FAMILIES = {
     "cleanup": "cleanup",
 }
 _ROOT_CAUSES = ("crash", "replies", "writes")
-# The counts that fall short if Warren is slow, and those that have a bound but do not depend on its speed.
-_LATE_WORK = ("containers-running", "calls-answered", "scale-converged", "update-finished")
-_BOUNDED_COUNTS = ("update-available", "update-one-by-one", "worker-spread")
-# Within a family, wrong counts rank before slow timings, and these counts rank first.
-_DEEPEST = (
-    *("writes-recovered", "containerd-answers", "containers-noticed", "side-effects", "containers-died"),
-    "containers-stable",
-)
-
-# The objectives that test another part of Warren than the rest of their family does.
-_TOPICS = {
-    **dict.fromkeys(("containers-replaced", "containers-noticed"), "replacement"),
-    "containers-stopped": "stop",
-    "exit-states": "exit state",
-    **dict.fromkeys(("update-finished", "update-available", "update-one-by-one"), "update"),
-}
-# The objectives whose limits are derived from the timers of v1.6.0.
-FROM_TIMERS = ("containers-replaced", "worker-detection", "replicas-restored", "workers-back")
 
 objective_id = cause_evidence.objective_id
+
+
+def has_trait(entry: t.Mapping[str, object], trait: str) -> bool:
+    return trait in undeclared.kind(entry).get("traits", ())
 
 
 def family(entry: t.Mapping[str, object]) -> str:
@@ -87,8 +73,8 @@ class Causes:
         name = objective_id(entry)
         traits = {
             cause_table.SYMPTOM: family(entry) not in _ROOT_CAUSES,
-            cause_table.MATTER_OF_DEGREE: name in _LATE_WORK
-            or (entry.get("direction") != "equal" and name not in _BOUNDED_COUNTS),
+            cause_table.MATTER_OF_DEGREE: has_trait(entry, "late-work")
+            or (entry.get("direction") != "equal" and not has_trait(entry, "bounded-count")),
             cause_table.TIMED_OUT: entry.get("at_least") or cause_evidence.unanswered_calls(entry),
             cause_table.HOLLOW: "hollow" in cause_evidence.names(entry, "marks"),
             cause_table.UNDECIDED: entry.get("verdict") in ("invalid", "inconclusive", "not judged"),
@@ -107,7 +93,7 @@ class Causes:
         name = objective_id(entry)
         if name == "side-effects" and cause_evidence.only_records_were_harmed(self.measurements, entry.get("step")):
             return cause_table.RECORDS
-        return _TOPICS.get(name, "")
+        return undeclared.kind(entry).get("topic", "")
 
     def weight(
         self, cause: str, miss: Miss | t.Mapping[str, object], seen: t.Mapping[str, object] | None = None
@@ -207,8 +193,8 @@ def group_by_cause(
             return (FAMILIES.index(ranked_before[name]),)
         return (
             (*FAMILIES, family_name).index(family_name),
-            (*_DEEPEST, name).index(name),
-            entry.get("direction") != "equal",
+            -undeclared.kind(entry).get("rank", 0),
+            entry.get("direction") != "equal",  # wrong counts rank before slow timings
         )
 
     groups: list[list[Judgement]] = []

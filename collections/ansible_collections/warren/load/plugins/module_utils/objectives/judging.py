@@ -48,7 +48,7 @@ A measurement marked ``complete: false`` can fail but not pass; its ``coverage``
 is ``not judged`` if its value is missing or impossible. The run is then not green if the objective is mandatory,
 either always (``required``) or for this run (``promised``). An objective is also ``not judged`` if its measurement
 says why no limit applies (``unjudged``). That keeps the run from being green only if the objective is ``required``.
-The controller also requires the verdicts that the run's plan lists (plugin_utils/results/missing_verdicts.py).
+The controller also requires the verdicts that the run's plan lists (plugin_utils/_checks/owed.py).
 
 An objective with the key ``each`` is judged separately for each measured RPC, so that a fast read cannot hide a slow
 write.
@@ -87,7 +87,7 @@ from .measured import (
     percentile_to_maximum,
     quantile_of,
 )
-from .model import JudgedRun, Judgement
+from .model import JudgedRun, Judgement, Kind
 from .notes import explain, samples_needed, too_few_samples_note
 from .rows import Row, search
 from .validity import audit_reasons, shortfalls, why_invalid
@@ -141,6 +141,8 @@ def judge(
     for row, judgement in judged:
         if row.size:
             _judge_size(judgement, other_judgements)
+        if judgement["verdict"] not in ("pass", "not judged"):
+            t.cast(Kind, judgement).update(row.kind)
     judgements = [judgement for _row, judgement in judged]
     return {"judgements": judgements, **conclude(judgements, audit)}
 

@@ -13,7 +13,16 @@ RunVerdict = t.Literal[Verdict, "error"]
 """A run gets ``error`` if no objective failed, but a phase did."""
 
 
-class Judgement(t.TypedDict):
+class Kind(t.TypedDict, total=False):
+    """What an objective's row says that it is. rows.py explains the keys. Only the judgement of a miss repeats them."""
+
+    traits: list[str]
+    topic: str
+    rank: int
+    scorecard: dict[str, str]
+
+
+class Judgement(Kind):
     """The verdict on one objective. The optional keys may be absent from results saved by older releases."""
 
     id: str

@@ -22,6 +22,11 @@ The keys of a row (* marks the required ones)::
     scales      {scale: limits}: overrides individual limits at that scale
     advice      what to check if the objective is not met, as a string or a list
     family      the related objectives and findings, which share a block of the summary (default: by the id's prefix)
+    topic       misses of one family are separate problems if their topics differ (default none)
+    rank        among the misses of one family, the one with the highest rank leads (default 0)
+    traits      any of TRAITS (default none)
+    scorecard   {part: row}: the row of qualify.yml that a miss fails in that part, or in `any` part (default: the row
+                of the miss's step or part, or else Other checks)
     if_missed   what to say of a miss, with the placeholders {value} and {limit} (default: from the label)
     folded      whether the summary only counts the row if it passes (default no)
     timed       whether the load generator timed the value, so that its own delay can worsen it (default yes)
@@ -56,8 +61,9 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.units import UNITS, dimension
 
-from . import causes
+from . import causes, undeclared
 from .measurement_schema import MEASUREMENTS, Each, Fields, Items, Leaf, UnknownPath, shape_of
+from .model import Kind
 
 try:
     import jmespath
@@ -79,6 +85,14 @@ SCENARIOS = (
 MARKS = ("simulator", "hollow", "shared-host")
 DIRECTIONS = ("below", "above", "equal")
 KINDS = ("read", "write")
+TRAITS = (
+    "guide",  # a target of Warren's load testing guide. It has its own row on the scorecard, and no defect excuses it.
+    "late-work",  # a count that falls short if Warren is slow
+    "bounded-count",  # a count that has a bound, but does not depend on Warren's speed
+    "from-timers",  # its limits are derived from the timers of v1.6.0
+    "of-worker",  # if the workers are real, a miss points to them
+    "final-check",  # it is judged before the cleanup, so it needs a manager at the end of the run
+)
 
 _ID = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
 REQUIRED = ("id", "sentence", "source", "statistic", "path", "unit", "direction", "limits")
@@ -98,12 +112,13 @@ _STRING_KEYS = (
     "if_missing",
     "if_missed",
     "family",
+    "topic",
     "origin",
     "measured_in",
     "promised",
 )
 _BOOLEAN_KEYS = ("inclusive", "timed", "exact", "size", "disabled", "required", "advisory", "folded")
-_OTHER_KEYS = ("scales", "advice", "marks", "not_judged_with", "scenarios", "timers")
+_OTHER_KEYS = ("scales", "advice", "marks", "not_judged_with", "scenarios", "timers", "traits", "rank", "scorecard")
 _KEYS = (*REQUIRED, *(key for key in (*_STRING_KEYS, *_BOOLEAN_KEYS, *_OTHER_KEYS) if key not in REQUIRED))
 _LIMITS = ("target", "acceptable", "critical")
 
@@ -155,6 +170,7 @@ class Row:
     family: str = ""
     if_missed: str = ""
     folded: bool = False
+    kind: Kind = dataclasses.field(default_factory=Kind)
     objective: str = ""  # in a copy for one step or RPC, the id of the original
 
     def limits_at(self, scale: str) -> dict[str, Limit]:
@@ -266,39 +282,21 @@ def _parse_row(entry: object, position: int, shape: Fields | None) -> Row:
         for scale, overrides in _parse_mapping(name, "scales", entry.get("scales"), SCALES).items()
     }
     not_judged_with = _parse_mapping(name, "not_judged_with", entry.get("not_judged_with"), MARKS)
-    advice = _parse_advice(name, entry.get("advice"))
     marks = _parse_choices(name, "marks", entry.get("marks"), MARKS)
-    timers = _parse_timers(name, entry.get("timers", 0))
-    return Row(
-        **{key: str(entry[key]) for key in REQUIRED if key != "limits"},
-        label=label,
-        signed=False,
-        objective="",
-        family=causes.family(entry),
-        if_missed=entry.get("if_missed", ""),
-        folded=entry.get("folded", False),
-        junit_name=entry.get("junit_name", ""),
-        inclusive=entry.get("inclusive", False),
-        limits=limits,
-        scales=scales,
-        advice=tuple(str(line) for line in advice),
-        timed=entry.get("timed", True),
-        timers=timers,
-        exact=entry.get("exact", False),
-        size=entry.get("size", False),
-        disabled=entry.get("disabled", False),
-        required=entry.get("required", False),
-        advisory=entry.get("advisory", False),
-        samples=entry.get("samples", "calls"),
-        best=entry.get("best", ""),
-        measured_in=entry.get("measured_in", ""),
-        promised=entry.get("promised", ""),
-        each=entry.get("each", ""),
-        scenarios=tuple(_parse_choices(name, "scenarios", entry.get("scenarios"), SCENARIOS)),
-        marks=("simulator", *(mark for mark in marks if mark != "simulator")),
-        not_judged_with={mark: str(reason) for mark, reason in not_judged_with.items()},
-        if_missing=entry.get("if_missing", ""),
-    )
+    parsed = {
+        "label": label,
+        "family": causes.family(entry),
+        "kind": _parse_kind(name, entry),
+        "limits": limits,
+        "scales": scales,
+        "advice": tuple(map(str, _parse_advice(name, entry.get("advice")))),
+        "timers": _parse_timers(name, entry.get("timers", 0)),
+        "scenarios": tuple(_parse_choices(name, "scenarios", entry.get("scenarios"), SCENARIOS)),
+        "marks": ("simulator", *(mark for mark in marks if mark != "simulator")),
+        "not_judged_with": {mark: str(reason) for mark, reason in not_judged_with.items()},
+    }
+    given = {key: value for key, value in entry.items() if key in Row.__dataclass_fields__}
+    return Row(**{"inclusive": False, "timed": True, **given, **parsed})
 
 
 def _name_in_errors(entry: dict[str, object], position: int) -> str:
@@ -346,6 +344,16 @@ def _parse_advice(name: str, value: object) -> list[object]:
     if not isinstance(value, list):
         raise ObjectiveError(f"{name}: 'advice' must be a string or a list of strings, not {value!r}.")
     return value
+
+
+def _parse_kind(name: str, entry: dict[str, object]) -> Kind:
+    _parse_choices(name, "traits", entry.get("traits"), TRAITS)
+    if not isinstance(entry.get("rank", 0), int):
+        raise ObjectiveError(f"{name}: 'rank' must be a whole number, not {reprlib.repr(entry['rank'])}.")
+    rows = entry.get("scorecard", {})
+    if not (isinstance(rows, dict) and all(isinstance(word, str) for pair in rows.items() for word in pair)):
+        raise ObjectiveError(f"{name}: 'scorecard' must map parts to rows, such as {{services: replicas}}.")
+    return undeclared.kind(entry)
 
 
 def _parse_timers(name: str, value: object) -> float:

@@ -8,10 +8,17 @@ Only this file reads the prefix of an id, or parses a stored sentence. New objec
 
 from __future__ import annotations
 
+import functools
 import json
 import re
 import shlex
 import typing as t
+from pathlib import Path
+
+from ansible.module_utils.common.yaml import HAS_YAML, yaml_load
+
+from .cause_evidence import objective_id
+from .model import Kind
 
 # For each family, the id prefixes of its objectives and of its findings.
 _PREFIXES = {
@@ -71,6 +78,19 @@ def family(name: str) -> str:
     return next(
         (family_name for family_name, (pattern, _findings) in _PREFIXES.items() if re.match(pattern, name)), name
     )
+
+
+@functools.cache
+def built_in() -> dict[str, dict[str, t.Any]]:
+    """Return the built-in objectives by id. A module on a host has no such file, but it is given their rows."""
+    path = Path(__file__).parents[3] / "roles/load/files/objectives.yml"
+    return {row["id"]: row for row in yaml_load(path.read_bytes())} if HAS_YAML and path.is_file() else {}
+
+
+def kind(entry: t.Mapping[str, object]) -> Kind:
+    """Return what a row or a judgement declares. Where it is silent, the built-in objective with its id decides."""
+    declared = {**built_in().get(objective_id(entry), {}), **entry}
+    return t.cast(Kind, {key: declared[key] for key in Kind.__annotations__ if declared.get(key) is not None})
 
 
 def is_folded(entry: t.Mapping[str, object]) -> bool:

@@ -18,17 +18,17 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion 
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Conclusion, Judgement
 from ansible_collections.warren.load.plugins.module_utils.objectives.per_step import unused_id
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
+from ansible_collections.warren.load.plugins.plugin_utils._checks import histories
+from ansible_collections.warren.load.plugins.plugin_utils._checks.findings import find
+from ansible_collections.warren.load.plugins.plugin_utils._checks.owed import enforce
 from ansible_collections.warren.load.plugins.plugin_utils._common.shell import split_error
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import FROM_ERROR, Finding
-from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import offered
 from ansible_collections.warren.load.plugins.plugin_utils.report.problems import problems, verdict_reason
 from ansible_collections.warren.load.plugins.plugin_utils.results import (
     cpu_shortage,
     defects,
     failed_starts,
-    histories,
-    missing_verdicts,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import anatomy
 from ansible_collections.warren.load.plugins.plugin_utils.results.clocks import Clocks
@@ -43,6 +43,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import (
     FindingRow,
     History,
     Measurements,
+    Owed,
     PhaseRow,
     Record,
     Results,
@@ -159,8 +160,8 @@ def _judgements(options: ReportOptions, measurements: Measurements) -> list[Judg
     judgements = judge_result.get("judgements", [])
     if not judgements:
         return judgements
-    owed = t.cast("list[missing_verdicts.Owed]", rows_at(options["plan"], "owed"))
-    return missing_verdicts.enforce(owed, judgements, measurements)
+    owed = t.cast("list[Owed]", rows_at(options["plan"], "owed"))
+    return enforce(owed, judgements, measurements)
 
 
 def _conclude(

@@ -10,9 +10,10 @@ import json
 import typing as t
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.plugin_utils._checks import histories
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
-from ansible_collections.warren.load.plugins.plugin_utils.results import fleet_stats, histories, model, process_figures
+from ansible_collections.warren.load.plugins.plugin_utils.results import fleet_stats, model, process_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Record
 
 from . import abort, builds, container_trial, faults, fold, node_starts, run_notes

@@ -10,12 +10,9 @@ from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.objectives import per_step
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import Row, parse_rows
-from ansible_collections.warren.load.plugins.plugin_utils.results.missing_verdicts import Owed
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.required_objectives import (
-    Readable,
-    Share,
-    required_objectives,
-)
+from ansible_collections.warren.load.plugins.plugin_utils._checks.owed import required_objectives
+from ansible_collections.warren.load.plugins.plugin_utils._checks.planned import Readable, Share
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Owed
 
 from .collected_measurements import Outcome
 from .run import Run, merge_objectives

@@ -7,15 +7,13 @@
 from __future__ import annotations
 
 import dataclasses
-import functools
 import math
 import re
 import typing as t
-from pathlib import Path
 
+from ansible_collections.warren.load.plugins.module_utils.objectives import undeclared
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.module_utils.units import convert, dimension
-from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     lookup,
@@ -122,7 +120,11 @@ def _objective_measure(entry: Judgement) -> Measure | None:
     stem = name
     if step := re.search(r" \(([\w-]+)\)$", label):  # the objective is applied to one of several steps of a phase
         stem = name.removesuffix("-" + step[1].replace("_", "-"))
-    if entry["direction"] == "equal" or stem in _NOT_COMPARED or ("advisory" in entry and stem in _built_in_ids()):
+    if (
+        entry["direction"] == "equal"
+        or stem in _NOT_COMPARED
+        or ("advisory" in entry and stem in undeclared.built_in())
+    ):
         return None
     if catalog_measure := next((measure for measure in CATALOG if measure.id == stem), None):
         return None if name == stem else dataclasses.replace(catalog_measure, id=name, label=label)
@@ -135,12 +137,6 @@ def _objective_measure(entry: Judgement) -> Measure | None:
         signed=entry.get("statistic") in ("trend", "slope"),
         tail=entry.get("statistic") in _TAILS and dimension(str(entry["unit"])) in ("time", "rate"),
     )
-
-
-@functools.cache
-def _built_in_ids() -> frozenset[str]:
-    text = Path(COLLECTION, "roles/load/files/objectives.yml").read_text(encoding="utf-8")
-    return frozenset(re.findall(r"^ *- id: (\S+)", text, re.MULTILINE))
 
 
 def _in_unit(entry: object, unit: str) -> float | None:

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import copy
 import dataclasses
 import functools
 import typing as t
@@ -17,6 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives import (
     undeclared,
 )
 from ansible_collections.warren.load.plugins.module_utils.units import pluralize
+from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     Measurement,
     count_at,
@@ -135,6 +137,19 @@ def about(*families: str, role: str = "") -> t.Callable[[Rule], Rule]:
         return apply
 
     return declare
+
+
+def for_each_fault(rule: Rule) -> Rule:
+    """Make a rule that reads the measurements of one fault step apply to each of them."""
+
+    @functools.wraps(rule)
+    def apply(evidence: Evidence) -> t.Iterator[Finding]:
+        for measurements in fault_episodes.each(evidence.measurements):
+            episode = copy.copy(evidence)
+            episode.measurements = measurements
+            yield from rule(episode)
+
+    return apply
 
 
 def explaining(finding: Finding, misses: t.Collection[cause_evidence.Miss]) -> Finding:

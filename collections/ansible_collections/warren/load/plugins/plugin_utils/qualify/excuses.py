@@ -17,12 +17,6 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
     from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
-# The targets of Warren's load testing guide. No defect excuses them.
-TARGETS = (
-    *("manager-memory", "worker-memory", "api-latency-p50", "api-latency-p99", "service-creation", "scheduler-latency"),
-    *("cluster-size", "services-per-cluster", "containers-per-cluster"),
-)
-
 
 class Excused(t.NamedTuple):
     document: Results
@@ -77,4 +71,4 @@ def _may_be_excused(row: Judgement) -> bool:
 
     An `invalid` miss is not Warren's fault, and a `not judged` one lacks evidence, so neither is excused.
     """
-    return row["verdict"] in ("fail", "inconclusive") and causes.objective_id(row) not in TARGETS
+    return row["verdict"] in ("fail", "inconclusive") and not causes.has_trait(row, "guide")

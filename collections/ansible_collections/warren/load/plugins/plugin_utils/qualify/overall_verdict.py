@@ -24,6 +24,7 @@ from . import leak_check
 from .excuses import excuse
 from .part_problems import merged, of_part, with_one_command
 from .parts import POWER_CUT
+from .row_figures import outage_too_short
 from .rows import LEAKS
 from .scores import (
     FAILED,
@@ -32,7 +33,7 @@ from .scores import (
     PartResult,
     RowState,
     Score,
-    outage_too_short,
+    measurements_by_part,
     scores,
     shown_defects,
     untested_defects,
@@ -166,7 +167,9 @@ def _reason(
 def untested_ids(plan: Qualification, parts: Sequence[PartResult]) -> list[str]:
     """Return the defects that are listed as fixed, and that no part could have shown."""
     outage_hid_it = (
-        MANAGER_OUTAGE.id in plan.fixed and MANAGER_OUTAGE.id not in plan.untested_ids and outage_too_short(parts)
+        MANAGER_OUTAGE.id in plan.fixed
+        and MANAGER_OUTAGE.id not in plan.untested_ids
+        and outage_too_short(measurements_by_part(parts))
     )
     judged = {row.get("defect") for part in parts for row in part.judgements if row["verdict"] in ("pass", "fail")}
     untested = [name for name in plan.untested_ids if name not in judged]

@@ -1,35 +1,33 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What each row of the scorecard measured, as a short phrase."""
+"""What each row of the scorecard measured, as a short phrase, and why that may prove nothing."""
 
 from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import ABSENT, LOST_UPDATES
 from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
     counts_at,
     rows_at,
+    text_at,
     tree_at,
     value_at,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.rollouts import rollouts
 from ansible_collections.warren.load.plugins.plugin_utils.results.write_check import met_deletes
 
+from .parts import LOAD, OUTAGE, SERVICES, WORKER_LOSS
+
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
+    from collections.abc import Mapping, Sequence
 
     from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
     Runs = Sequence[Measurements]
-
-
-def describe(row_id: str, runs: Runs) -> str | None:
-    """Return the figures of a row, given the measurements of its parts. None if it has none."""
-    figures = _FIGURES.get(row_id)
-    return figures(runs) if figures and runs else None
 
 
 def _total(runs: Runs, *paths: str) -> int:
@@ -43,22 +41,29 @@ def _seconds(run: Measurements, path: str) -> str | None:
     return f"{seconds:.0f} s" if seconds >= 10 else f"{number(round(seconds, 1))} s"
 
 
-def _replies(runs: Runs) -> str:
+def replies(runs: Runs) -> str:
     return f"{_total(runs, 'replies.checked')} checked, {_total(runs, 'replies.wrong')} wrong"
 
 
-def _races(runs: Runs) -> str:
-    races = _total(runs, "defect_signs.races.updates", "defect_signs.races.deletes")
-    return f"{_total(runs, 'defect_signs.races.lost')} of {pluralize(races, 'pair')} lost a write"
+def races(runs: Runs) -> str:
+    pairs = _total(runs, "defect_signs.races.updates", "defect_signs.races.deletes")
+    return f"{_total(runs, 'defect_signs.races.lost')} of {pluralize(pairs, 'pair')} lost a write"
 
 
-def _replicas(runs: Runs) -> str:
+def too_few_races(by_part: Mapping[str, Measurements]) -> str:
+    runs = [by_part[part] for part in (LOAD, SERVICES) if part in by_part]
+    if any(text_at(run, f"defects.{LOST_UPDATES.id}.state") == ABSENT for run in runs):
+        return ""
+    return "other replies were wrong" if _total(runs, "replies.wrong") else "too few pairs of writes were checked"
+
+
+def replicas(runs: Runs) -> str:
     expected = _total(runs, "await.expected")
     ran = f"{min(_total(runs, 'await.running'), expected)} of {expected} ran"
     return f"{ran}, {_total(runs, 'invariants.containers_changed')} replaced or extra"
 
 
-def _scale(runs: Runs) -> str | None:
+def scale(runs: Runs) -> str | None:
     steps = [step for step in rollouts(runs[0]).values() if "images" not in step]
     if not steps:
         return None
@@ -66,7 +71,7 @@ def _scale(runs: Runs) -> str | None:
     return f"{pluralize(len(steps), 'resize')}, each within {_seconds(slowest, 'time')}"
 
 
-def _update(runs: Runs) -> str | None:
+def update(runs: Runs) -> str | None:
     step = tree_at(runs[0], "rolling_update")
     if not step:
         return None
@@ -74,25 +79,25 @@ def _update(runs: Runs) -> str | None:
     return f"{step['updated']} replaced in {_seconds(step, 'time')}, {down}"
 
 
-def _deletes(runs: Runs) -> str:
+def deletes(runs: Runs) -> str:
     deleted = _total(runs, "cleanup.services_deleted", "delete.deleted")
     left_behind = [count for run in runs if (count := count_at(run, "cleanup.containers_left_behind")) is not None]
     stayed = f", {pluralize(sum(left_behind), 'container record')} stayed" if left_behind else ""
     return f"{pluralize(deleted, 'service')} deleted{stayed}"
 
 
-def _dead_containers(runs: Runs) -> str | None:
+def dead_containers(runs: Runs) -> str | None:
     seconds = _seconds(runs[0], "kill_containers.time")
     return seconds and f"{_total(runs, 'kill_containers.killed')} ended, replaced within {seconds}"
 
 
-def _real_worker(runs: Runs) -> str:
+def real_worker(runs: Runs) -> str:
     started, stopped = _total(runs, "await.running"), _total(runs, "retired.observed")
     exits = f"{_total(runs, 'kill_containers.reported')} of {pluralize(_total(runs, 'kill_containers.killed'), 'exit')}"
     return f"started {started}, stopped {stopped}, {exits} seen with the right state"
 
 
-def _worker_memory(runs: Runs) -> str | None:
+def worker_memory(runs: Runs) -> str | None:
     placed = max(counts_at(runs[0], "await.placement").values(), default=0)
     running = count_at(runs[0], "await.running")
     if not placed or running is None:
@@ -100,32 +105,51 @@ def _worker_memory(runs: Runs) -> str | None:
     return f"with {pluralize(min(placed, running), 'container')}"
 
 
-def _worker_loss(runs: Runs) -> str | None:
+def worker_loss(runs: Runs) -> str | None:
     seconds = _seconds(runs[0], "loss.restored")
     return seconds and f"{pluralize(_total(runs, 'loss.replaced'), 'container')} moved in {seconds}"
 
 
-def _leader_loss(runs: Runs) -> str | None:
+def leader_loss(runs: Runs) -> str | None:
     seconds = _seconds(runs[0], "failover.election")
     return seconds and f"new leader after {seconds}, {_replaced(runs)}"
 
 
-def _outage(runs: Runs) -> str | None:
+def outage(runs: Runs) -> str | None:
     faults = rows_at(runs[0], "faults.faults")
     seconds = _seconds(faults[0], "evidence.held") if faults else None
     return seconds and f"cut off for {seconds}, {_replaced(runs)}"
+
+
+def outage_too_short(by_part: Mapping[str, Measurements]) -> str:
+    """Return why the outage could not have made the build mark a worker down, or "".
+
+    The part `worker-loss` shows how long the build takes to do that.
+    """
+    faults = rows_at(by_part.get(OUTAGE), "faults.faults")
+    outage_seconds = max(
+        ((value_at(fault, "end") or 0.0) - (value_at(fault, "start") or 0.0) for fault in faults), default=0.0
+    )
+    if outage_seconds <= 0:
+        return ""
+    if count_at(by_part.get(WORKER_LOSS), "loss.undetected"):
+        return "the build did not mark a dead worker down"
+    detection = value_at(by_part.get(WORKER_LOSS), "loss.detection.low") or 0.0
+    if detection > outage_seconds:
+        return f"it lasted {outage_seconds:.0f} s, but the build took {detection:.0f} s to mark a worker down"
+    return ""
 
 
 def _replaced(runs: Runs) -> str:
     return f"{pluralize(_total(runs, 'invariants.containers_changed'), 'container')} replaced"
 
 
-def _restart(runs: Runs) -> str | None:
+def restart(runs: Runs) -> str | None:
     seconds = _seconds(runs[0], "loss.restart.time")
     return seconds and f"served its whole state after {seconds}"
 
 
-def _writes(runs: Runs) -> str:
+def writes(runs: Runs) -> str:
     checks = [tree_at(run, "audit_writes") for run in runs]
     creates = pluralize(_total(checks, "acknowledged", "canaries.acknowledged"), "create")
     lost = f"{_total(checks, 'broken')} lost"
@@ -134,27 +158,7 @@ def _writes(runs: Runs) -> str:
     return f"{creates}, {lost}; deletes not tested"
 
 
-def _others(runs: Runs) -> str:
+def others(runs: Runs) -> str:
     processes = sum(len(rows_at(run, f"resources.{kind}")) for run in runs for kind in ("managers", "workers"))
     crashed = sum(count_at(run, "resources.crashed" if "faults" in run else "resources.ended") or 0 for run in runs)
     return f"{crashed} of {pluralize(processes, 'process', 'processes')} crashed under load"
-
-
-_FIGURES: dict[str, Callable[[Runs], str | None]] = {
-    "replies": _replies,
-    "races": _races,
-    "replicas": _replicas,
-    "scale": _scale,
-    "update": _update,
-    "delete": _deletes,
-    "dead-container": _dead_containers,
-    "worker": _real_worker,
-    "worker-memory": _worker_memory,
-    "worker-loss": _worker_loss,
-    "leader-loss": _leader_loss,
-    "outage": _outage,
-    "restart": _restart,
-    "writes": _writes,
-    "power-cut": _writes,
-    "others": _others,
-}

@@ -8,13 +8,22 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api import known_defects as known
+from ansible_collections.warren.load.plugins.module_utils.objectives import undeclared
 
-from .excuses import TARGETS
+from . import row_figures as figures
 from .parts import LEADER_LOSS, LOAD, NAMES, OUTAGE, POWER_CUT, RESTART, SERVICES, WORKER, WORKER_LOSS
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+    from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
 
 class Check(t.NamedTuple):
-    """A guarantee of an orchestrator. It holds if all the objectives of ``proof`` pass in one of ``parts``."""
+    """A guarantee of an orchestrator. It holds if all the objectives of ``proof`` pass in one of ``parts``.
+
+    The key `scorecard` in objectives.yml says which misses fail it.
+    """
 
     id: str
     label: str
@@ -22,61 +31,59 @@ class Check(t.NamedTuple):
     """It never changes, because CI servers track test cases by it."""
     parts: tuple[str, ...]
     proof: tuple[str, ...]
+    describe: Callable[[figures.Runs], str | None] | None = None
+    """Returns what its parts measured."""
     defects: tuple[known.Defect, ...] = ()
-    also: tuple[str, ...] = ()
-    """The other objectives and families whose misses fail it."""
     steps: tuple[str, ...] = ()
     """The steps whose misses fail it."""
+    doubt: Callable[[Mapping[str, Measurements]], str] = lambda _by_part: ""
+    """Returns why it was not tested although its proof passed, or ""."""
+    unplanned: str = "its part was not planned"
     depends_on_worker: bool = False
     """Whether the build's own worker could fare otherwise than a hollow one, which no other row would show."""
 
 
 _WITHOUT_FAULT = (LOAD, SERVICES)
 _RECOVERY = ("writes-recovered", "replicas-missing", "containers-stable")
-REPLICAS = Check(
-    "replicas",
-    "Replica counts",
-    "Services get their replicas, no more and no fewer",
-    _WITHOUT_FAULT,
-    ("containers-running", "containers-stable"),
-    also=("containers-died",),
-)
-REPLIES = Check("replies", "API replies", "Replies are right", _WITHOUT_FAULT, ("wrong-replies",), also=("refusals",))
-RACES = Check(
-    "races", "Overlapping writes", "Overlapping writes both take effect", _WITHOUT_FAULT, (), (known.LOST_UPDATES,)
-)
 UPDATES = Check(
     "update",
     "Rolling updates",
     "An update keeps replicas available",
     (SERVICES,),
     ("update-finished", "update-available", "update-one-by-one"),
+    figures.update,
     (known.ROLLING_UPDATE,),
-    steps=("rolling_update",),
-)
-WRITES = Check(
-    "writes", "Writes during faults", "Acknowledged writes survive", (LEADER_LOSS, OUTAGE, RESTART), ("lost-writes",)
-)
-REAL_WORKER = Check(
-    WORKER,
-    "Warren's own worker",
-    "The build's worker starts, stops and reports containers",
-    (WORKER, SERVICES),
-    ("containers-running", "containers-stopped", "containers-noticed", "containers-replaced"),
+    ("rolling_update",),
 )
 LEAKS = Check("leaks", "Goroutines and files", "Managers leak no goroutines or open files", _WITHOUT_FAULT, ())
-OTHERS = Check("others", "Other checks", "All other checks pass", NAMES, ("process-stability",))
+OTHERS = Check("others", "Other checks", "All other checks pass", NAMES, ("process-stability",), figures.others)
 CHECKS = (
-    REPLICAS,
-    REPLIES,
-    RACES,
+    Check(
+        "replicas",
+        "Replica counts",
+        "Services get their replicas, no more and no fewer",
+        _WITHOUT_FAULT,
+        ("containers-running", "containers-stable"),
+        figures.replicas,
+    ),
+    Check("replies", "API replies", "Replies are right", _WITHOUT_FAULT, ("wrong-replies",), figures.replies),
+    Check(
+        "races",
+        "Overlapping writes",
+        "Overlapping writes both take effect",
+        _WITHOUT_FAULT,
+        (),
+        figures.races,
+        (known.LOST_UPDATES,),
+        doubt=figures.too_few_races,
+    ),
     Check(
         "scale",
         "Scaling",
         "Services scale up and down",
         (SERVICES,),
         ("scale-converged",),
-        also=("containers-stopped",),
+        figures.scale,
         steps=("up", "down", "up_again"),
     ),
     UPDATES,
@@ -86,8 +93,8 @@ CHECKS = (
         "Deleted services are gone",
         _WITHOUT_FAULT,
         ("no-leftover",),
+        figures.deletes,
         (known.ORPHANS, known.RECORDS, known.REVIVED_RECORDS, known.EARLY_STOPS, known.FORGOTTEN_CONTAINERS),
-        ("cleanup",),
         ("delete",),
     ),
     Check(
@@ -96,16 +103,25 @@ CHECKS = (
         "A dead container is replaced",
         (SERVICES,),
         ("containers-noticed", "containers-replaced"),
-        also=("exit-states",),
+        figures.dead_containers,
         steps=("kill_containers",),
     ),
-    REAL_WORKER,
+    Check(
+        WORKER,
+        "Warren's own worker",
+        "The build's worker starts, stops and reports containers",
+        (WORKER,),
+        ("containers-running", "containers-stopped", "containers-noticed", "containers-replaced"),
+        figures.real_worker,
+        unplanned="no part had a real worker",
+    ),
     Check(
         WORKER_LOSS,
         "Worker failover",
         "A dead worker's containers move",
         (WORKER_LOSS,),
         ("worker-undetected", "replicas-missing"),
+        figures.worker_loss,
     ),
     Check(
         LEADER_LOSS,
@@ -113,6 +129,7 @@ CHECKS = (
         "It survives the leader's loss",
         (LEADER_LOSS,),
         ("failover-election", *_RECOVERY),
+        figures.leader_loss,
         (known.FAILOVER, known.MANAGER_JOIN),
         depends_on_worker=True,
     ),
@@ -122,7 +139,9 @@ CHECKS = (
         "It survives the only manager's outage",
         (OUTAGE,),
         _RECOVERY,
+        figures.outage,
         (known.MANAGER_OUTAGE,),
+        doubt=figures.outage_too_short,
         depends_on_worker=True,
     ),
     Check(
@@ -131,26 +150,27 @@ CHECKS = (
         "A manager restarts on its data",
         (RESTART,),
         ("restart-state",),
+        figures.restart,
         (known.MANAGER_RESTART,),
         depends_on_worker=True,
     ),
-    WRITES,
-    Check(POWER_CUT, "Writes in a power cut", "Writes survive a power cut", (POWER_CUT,), ("lost-writes",)),
+    Check(
+        "writes",
+        "Writes during faults",
+        "Acknowledged writes survive",
+        (OUTAGE, LEADER_LOSS, RESTART),
+        ("lost-writes",),
+        figures.writes,
+    ),
+    Check(
+        POWER_CUT, "Writes in a power cut", "Writes survive a power cut", (POWER_CUT,), ("lost-writes",), figures.writes
+    ),
     LEAKS,
     OTHERS,
 )
-_TARGET_LABELS = [
-    "Manager memory",
-    "Worker memory",
-    "API latency p50",
-    "API latency p99",
-    "Service creation",
-    "Scheduler latency",
-    "Cluster size",
-    "Services per cluster",
-    "Containers per cluster",
-]
+_TARGET_FIGURES = {"worker-memory": figures.worker_memory}
 GUIDE = tuple(
-    Check(name, label, label, (LOAD, WORKER) if name == "worker-memory" else (LOAD,), (name,))
-    for name, label in zip(TARGETS, _TARGET_LABELS, strict=True)
+    Check(name, row["label"], row["label"], tuple(row["scorecard"]), (name,), _TARGET_FIGURES.get(name))
+    for name, row in undeclared.built_in().items()
+    if "guide" in row.get("traits", ())
 )

@@ -10,24 +10,20 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api import known_defects as known
 from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import UPDATE
-from ansible_collections.warren.load.plugins.module_utils.objectives import causes
+from ansible_collections.warren.load.plugins.module_utils.objectives import causes, undeclared
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import NO_LIMITS
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import miss_text
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import RunVerdict
 from ansible_collections.warren.load.plugins.plugin_utils.results.failed_starts import leading_objective
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
-    count_at,
-    rows_at,
     text_at,
     tree_at,
-    value_at,
 )
 
-from . import row_figures
 from .excuses import Excused
 from .leak_check import LeakCheck
-from .parts import LOAD, OUTAGE, POWER_CUT, SERVICES, WORKER, WORKER_LOSS, Qualification
-from .rows import CHECKS, GUIDE, LEAKS, OTHERS, RACES, REAL_WORKER, REPLIES, UPDATES, WRITES, Check
+from .parts import LOAD, SERVICES, WORKER, Qualification
+from .rows import CHECKS, GUIDE, LEAKS, OTHERS, UPDATES, Check
 
 if t.TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -42,7 +38,7 @@ PASSED: t.Final = "passed"
 FAILED: t.Final = "failed"
 KNOWN_DEFECT: t.Final = "known defect"
 NOT_TESTED: t.Final = "not tested"
-_BY_ID = {check.id: check for check in CHECKS}
+_BY_ID = {check.id: check for check in (*GUIDE, *CHECKS)}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -66,6 +62,12 @@ class PartResult:
     @property
     def has_hollow_workers(self) -> bool:
         return self.run is not None and "hollow" in self.run.document["run"].get("marks", ())
+
+    @property
+    def names(self) -> tuple[str, ...]:
+        """The parts that it stands for. With real workers, the part `services` does the job of the part `worker`."""
+        has_real_workers = self.name == SERVICES and self.run is not None and not self.has_hollow_workers
+        return (self.name, WORKER) if has_real_workers else (self.name,)
 
     @property
     def host_error(self) -> str | None:
@@ -99,18 +101,10 @@ def scores(plan: Qualification, parts: Sequence[PartResult]) -> list[Score]:
     failures: dict[Check, tuple[PartResult, Judgement]] = {}
     for part in parts:
         for check, miss in _failures(part):
-            if check is not REAL_WORKER or not _is_missed_with_hollow_workers(miss, parts):
+            if check.id != WORKER or not _is_missed_with_hollow_workers(miss, parts):
                 failures.setdefault(check, (part, miss))
-        if worker_miss := _miss_of_real_worker(part):
-            failures.setdefault(REAL_WORKER, (part, worker_miss))
     rows = [_with_figures(_score(check, plan, parts, failures.get(check)), parts) for check in (*GUIDE, *CHECKS)]
-    return [score for score in rows if not plan.only or _is_about(score, plan.only)]
-
-
-def _is_about(row: Score, part: str) -> bool:
-    if row.state == FAILED:
-        return True
-    return part in row.check.parts and (row.check is not REAL_WORKER or part == WORKER or row.state == PASSED)
+    return [row for row in rows if row.state in (FAILED, PASSED) or plan.only in ("", *row.check.parts)]
 
 
 def _is_missed_with_hollow_workers(miss: Judgement, parts: Sequence[PartResult]) -> bool:
@@ -120,19 +114,8 @@ def _is_missed_with_hollow_workers(miss: Judgement, parts: Sequence[PartResult])
     return causes.objective_id(miss) in missed
 
 
-def _miss_of_real_worker(part: PartResult) -> Judgement | None:
-    """Return a miss of the part `services` whose evidence points to its real workers."""
-    if part.name != SERVICES or part.has_hollow_workers:
-        return None
-    objectives = ["exit-states", "containers-stopped", leading_objective(_measurements(part))]
-    misses = (row for row in part.judgements if row["verdict"] == "fail")
-    return next((row for row in misses if causes.objective_id(row) in objectives), None)
-
-
 def _parts_of(check: Check, parts: Sequence[PartResult]) -> list[PartResult]:
-    if check is REAL_WORKER:
-        parts = [part for part in parts if part.name == WORKER or (part.run and not part.has_hollow_workers)]
-    return [part for part in parts if part.name in check.parts]
+    return [part for part in parts if not set(check.parts).isdisjoint(part.names)]
 
 
 def _with_figures(row: Score, parts: Sequence[PartResult]) -> Score:
@@ -141,7 +124,7 @@ def _with_figures(row: Score, parts: Sequence[PartResult]) -> Score:
     measuring_parts = [part for part in _parts_of(row.check, parts) if part.run]
     if row.judgement and row.part:
         measuring_parts = [row.part]
-    measured = row_figures.describe(row.check.id, [_measurements(part) for part in measuring_parts])
+    measured = row.check.describe(list(map(_measurements, measuring_parts))) if row.check.describe else None
     if row.check.depends_on_worker and any(part.has_hollow_workers for part in measuring_parts):
         measured = ", ".join(filter(None, (measured, "with hollow workers")))
     return dataclasses.replace(row, measured=measured)
@@ -161,6 +144,8 @@ def _failures(part: PartResult) -> list[tuple[Check, Judgement]]:
         is_proof = check is not OTHERS and part.name in check.parts and _is_evidence_for(miss, check)
         if is_proof or "defect" in miss or miss["id"] not in effect_ids:
             failures.append((check, miss))
+        if causes.has_trait(miss, "of-worker") or causes.objective_id(miss) == leading_objective(_measurements(part)):
+            failures += [(_BY_ID[name], miss) for name in part.names[1:]]
     specific = {miss["id"] for check, miss in failures if check is not OTHERS}
     covered = {problem.objectives[0] for problem in part.problems if specific.intersection(problem.objectives[1:])}
     return [
@@ -177,18 +162,11 @@ def _is_evidence_for(judgement: Judgement, check: Check) -> bool:
 def _check_failed_by(result: PartResult, miss: Judgement) -> Check:
     if "defect" in miss:
         return _check_of(miss["defect"])
-    name, family = causes.objective_id(miss), causes.family(miss)
     # Without its containers a part injects no fault, so its misses are those of a load test.
     part = SERVICES if result.name not in (LOAD, WORKER) and _step_that_gave_up(result) == "await" else result.name
-    checks = [check for check in (*GUIDE, *CHECKS) if part in check.parts and check not in (OTHERS, REAL_WORKER)]
-    for check in checks:
-        if _is_evidence_for(miss, check) or name in check.also or family in check.also:
-            return check
-    if family == "writes" and part != POWER_CUT:
-        return WRITES
-    if family == "replies":
-        return REPLIES
-    return _BY_ID.get(part, OTHERS)
+    of_step = (check.id for check in CHECKS if part in check.parts and miss.get("step") in check.steps)
+    declared = undeclared.kind(miss).get("scorecard", {})
+    return _BY_ID.get(next(of_step, None) or declared.get(part) or declared.get("any") or part, OTHERS)
 
 
 def _step_that_gave_up(part: PartResult) -> str | None:
@@ -218,9 +196,7 @@ def _score(
         return Score(check, FAILED, miss_text(failure[1]), failure[0], judgement=target)
     if check is LEAKS:
         return _leak_score(check_parts)
-    if check is REAL_WORKER and not check_parts and all(part.name != WORKER for part in plan.parts):
-        return Score(check, NOT_TESTED, plan.obstacles.get(WORKER, "no part had a real worker"))
-    if obstacle := _obstacle(check, plan):
+    if obstacle := _obstacle(check, plan, check_parts):
         return Score(check, NOT_TESTED, obstacle)
     gaps = [(part, _gap(check, part)) for part in check_parts]
     proving_part = next((part for part, gap in gaps if gap is None), None)
@@ -235,11 +211,7 @@ def _score(
     }
     if defects := [name for name in known.DEFECTS if name in part_by_defect]:
         return Score(check, KNOWN_DEFECT, ", ".join(defects), part_by_defect[defects[0]], defects)
-    if check is RACES and not any(_ruled_out(known.LOST_UPDATES, part) for part in check_parts):
-        has_wrong_replies = any(count_at(_measurements(part), "replies.wrong") for part in check_parts)
-        reason = "other replies were wrong" if has_wrong_replies else "too few pairs of writes were checked"
-        return Score(check, NOT_TESTED, reason, proving_part)
-    if check.id == OUTAGE and (reason := outage_too_short(parts)):
+    if reason := check.doubt(measurements_by_part(parts)):
         return Score(check, NOT_TESTED, reason, proving_part)
     return Score(check, PASSED, "", proving_part, judgement=target)
 
@@ -262,34 +234,14 @@ def _measurements(part: PartResult) -> Measurements:
     return part.run.document["measurements"] if part.run else {}
 
 
-def _ruled_out(defect: known.Defect, part: PartResult) -> bool:
-    return text_at(_measurements(part), f"defects.{defect.id}.state") == known.ABSENT
+def measurements_by_part(parts: Sequence[PartResult]) -> dict[str, Measurements]:
+    return {part.name: _measurements(part) for part in parts if part.run}
 
 
-def outage_too_short(parts: Sequence[PartResult]) -> str:
-    """Return why the outage could not have made the build mark a worker down, or "".
-
-    The part `worker-loss` shows how long the build takes to do that.
-    """
-    by_part = {part.name: part.run.document["measurements"] for part in parts if part.run}
-    faults = rows_at(by_part.get(OUTAGE), "faults.faults")
-    outage_seconds = max(
-        ((value_at(fault, "end") or 0.0) - (value_at(fault, "start") or 0.0) for fault in faults), default=0.0
-    )
-    if outage_seconds <= 0:
-        return ""
-    if count_at(by_part.get(WORKER_LOSS), "loss.undetected"):
-        return "the build did not mark a dead worker down"
-    detection = value_at(by_part.get(WORKER_LOSS), "loss.detection.low") or 0.0
-    if detection > outage_seconds:
-        return f"it lasted {outage_seconds:.0f} s, but the build took {detection:.0f} s to mark a worker down"
-    return ""
-
-
-def _obstacle(check: Check, plan: Qualification) -> str:
+def _obstacle(check: Check, plan: Qualification, check_parts: Sequence[PartResult]) -> str:
     """Return why no part can test the check here, or ""."""
-    if all(name in plan.obstacles for name in check.parts):
-        return plan.obstacles[OUTAGE if check is WRITES else check.parts[0]]
+    if not (check_parts or any(part.name in check.parts for part in plan.parts)):
+        return plan.obstacles.get(check.parts[0], check.unplanned)
     return plan.obstacles.get(UPDATE, "") if check is UPDATES else ""
 
 

@@ -272,8 +272,8 @@ def _effects(rows: Sequence[Judgement], findings: Sequence[Finding], quoted: Seq
 
 def _timer_limits(rows: Sequence[Judgement]) -> Iterator[str]:
     """Say how to change a limit that a correct build with longer timers can miss, if the awaited event occurred."""
-    missed_ids = (causes.objective_id(row) for row in rows if row["verdict"] == "fail" and not row.get("at_least"))
-    if names := [name for name in dict.fromkeys(missed_ids) if name in causes.FROM_TIMERS]:
+    misses = (row for row in rows if row["verdict"] == "fail" and not row.get("at_least"))
+    if names := list(dict.fromkeys(causes.objective_id(row) for row in misses if causes.has_trait(row, "from-timers"))):
         subject = f"The limits of {all_of(names)} come" if names[1:] else f"The limit of {names[0]} comes"
         yield (
             f"{subject} from Warren's usual timers. If your build's are longer on purpose, set `limits` in "

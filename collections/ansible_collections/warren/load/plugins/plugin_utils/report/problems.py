@@ -14,8 +14,8 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.cause_evide
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import NOT_UNDONE, START_CRASH
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement, Verdict
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, pluralize
+from ansible_collections.warren.load.plugins.plugin_utils._checks.findings import LAST_PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import BUSY, Finding
-from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import LAST_PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.failed_starts import leading_objective
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at, tree_at

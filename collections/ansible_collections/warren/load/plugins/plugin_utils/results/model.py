@@ -271,3 +271,19 @@ class Outcome(t.TypedDict):
     audit: Audit
     phases: list[PhaseRow]
     problems: list[str]
+
+
+class Terms(t.TypedDict, total=False):
+    """What an objective must have been judged on."""
+
+    partial: bool  # whether an incomplete value will do, which can fail but not pass
+    needs: list[str]  # the paths of measurements without which the value would cover less than was planned
+    processes: dict[str, int]  # how many `managers` and `workers` must have samples
+
+
+class Owed(Terms):
+    """An entry of ``plan.owed``."""
+
+    id: str
+    label: str
+    step: t.NotRequired[str]  # the key of its step, if that is reported separately

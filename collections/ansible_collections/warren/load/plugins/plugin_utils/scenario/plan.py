@@ -31,7 +31,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_o
 from ansible_collections.warren.load.plugins.plugin_utils._phases.base import NOTE, Remark, Span
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import ObjectiveRow, Options, RunOptions
 from ansible_collections.warren.load.plugins.plugin_utils._phases.timing import span_text
-from ansible_collections.warren.load.plugins.plugin_utils.results.missing_verdicts import Owed
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Owed
 from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import follow_up
 
 from .schedule import Schedule

@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import a
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
 from ansible_collections.warren.load.plugins.plugin_utils.results import fleet_stats, process_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import rows_at, text_at, texts_at
-from ansible_collections.warren.load.plugins.plugin_utils.results.missing_verdicts import Owed
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Owed
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     encode,
     mask_file_content,

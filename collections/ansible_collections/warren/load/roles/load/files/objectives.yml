@@ -4,13 +4,15 @@
 # The other rows are the guide's "Key Metrics", and further checks that a trustworthy test needs.
 # To change, add or disable rows, put only the differences in your own file (warren_load_objectives_file): see docs/objectives.md.
 # The keys of a row are explained in plugins/module_utils/objectives/rows.py.
-# The plan of a run says which rows it owes (plugins/plugin_utils/scenario/required_objectives.py).
+# The plan of a run says which rows it owes (see the file of the row's family in plugins/plugin_utils/_checks).
 # `promised` can only add to those, and serves callers of module judge, who have no plan.
 # `label` and `sentence` also explain a row in docs/objectives.md. Reword `sentence` freely, but never `junit_name`: CI servers track test cases by it.
 
 - id: manager-memory
   label: Manager memory
   family: memory
+  traits: [guide]
+  scorecard: {load: manager-memory}
   sentence: The resident memory of every manager stays within the limit.
   junit_name: The resident memory of every manager stays within its target through the whole run.
   source: "load testing guide, Performance Targets: Manager Memory; Test Scales: < 512 MB at large"
@@ -29,6 +31,8 @@
 - id: worker-memory
   label: Worker memory
   family: memory
+  traits: [guide]
+  scorecard: {load: worker-memory, worker: worker-memory}
   sentence: The resident memory of every worker, without its containers, stays within the limit.
   junit_name: The resident memory of every worker, without its containers, stays within its target through the whole run.
   source: "load testing guide, Performance Targets: Worker Memory"
@@ -47,6 +51,8 @@
 - id: api-latency-p50
   label: API latency p50
   family: calls
+  traits: [guide]
+  scorecard: {load: api-latency-p50}
   sentence: Half of all calls are answered within the limit, counted from their planned send time.
   junit_name: Half of all calls are answered fast, counted from the moment they were due.
   source: "load testing guide, Performance Targets: API Latency (p50)"
@@ -64,6 +70,8 @@
 - id: api-latency-p99
   label: API latency p99
   family: calls
+  traits: [guide]
+  scorecard: {load: api-latency-p99}
   sentence: Nearly all calls are answered within the limit, counted from their planned send time.
   junit_name: Nearly all calls are answered fast, counted from the moment they were due.
   source: "load testing guide, Performance Targets: API Latency (p99)"
@@ -117,6 +125,8 @@
 - id: service-creation
   label: Service creation
   family: creates
+  traits: [guide]
+  scorecard: {load: service-creation}
   sentence: Services are created fast enough.
   junit_name: Services are created fast enough.
   source: "load testing guide, Performance Targets: Service Creation; Key Metrics: > 1/s small, > 0.5/s large"
@@ -138,6 +148,8 @@
 - id: scheduler-latency
   label: Scheduler latency
   family: containers
+  traits: [guide]
+  scorecard: {load: scheduler-latency}
   sentence: Containers are assigned to nodes soon after their service was created.
   junit_name: Containers are assigned to nodes soon after their service was created.
   source: "load testing guide, Performance Targets: Scheduler Latency; p99 of the leader's own stamps"
@@ -228,6 +240,8 @@
 - id: cluster-size
   label: Cluster size
   family: capacity
+  traits: [guide]
+  scorecard: {load: cluster-size}
   sentence: The cluster supports enough nodes.
   junit_name: The cluster carries enough nodes.
   source: "load testing guide, Performance Targets: Cluster Size"
@@ -248,6 +262,8 @@
 - id: services-per-cluster
   label: Services per cluster
   family: capacity
+  traits: [guide]
+  scorecard: {load: services-per-cluster}
   sentence: The cluster supports enough services.
   junit_name: The cluster carries enough services.
   source: "load testing guide, Performance Targets: Services per Cluster"
@@ -267,6 +283,8 @@
 - id: containers-per-cluster
   label: Containers per cluster
   family: capacity
+  traits: [guide]
+  scorecard: {load: containers-per-cluster}
   sentence: The cluster supports enough containers.
   junit_name: The cluster carries enough containers.
   source: "load testing guide, Performance Targets: Tasks per Cluster"
@@ -477,6 +495,7 @@
 - id: calls-answered
   label: Calls answered
   family: calls
+  traits: [late-work]
   folded: true
   if_missed: "Warren answered {value} out of {limit}"
   sentence: Every planned call is sent and answered; latency figures include only answered calls.
@@ -496,6 +515,7 @@
 - id: wrong-replies
   label: Wrong replies
   family: replies
+  scorecard: {any: replies}
   folded: true
   if_missed: "{value} got a wrong reply"
   sentence: Replies list every acknowledged service exactly once, with the correct fields, and no deleted service.
@@ -513,6 +533,7 @@
 - id: calls-refused
   label: Refused or hung calls
   family: refusals
+  scorecard: {load: replies, services: replies}
   folded: true
   if_missed: "Warren refused or never answered {value}"
   sentence: Every RPC that the run or its hollow workers call works.
@@ -529,6 +550,8 @@
 - id: writes-applied
   label: Writes without effect
   family: writes
+  traits: [final-check]
+  scorecard: {any: writes, power-cut: power-cut}
   folded: true
   if_missed: "An acknowledged write had no effect on {value}"
   sentence: Every acknowledged create and delete takes effect.
@@ -546,6 +569,7 @@
 - id: managers-agree
   label: Records that differ
   family: writes
+  scorecard: {any: writes, power-cut: power-cut}
   folded: true
   if_missed: "The managers disagree on {value}"
   sentence: Before the deletes, all live managers have the same services and containers.
@@ -562,6 +586,8 @@
 - id: containers-running
   label: Containers running
   family: containers
+  traits: [late-work, final-check]
+  scorecard: {load: replicas, services: replicas}
   folded: true
   if_missed: "At worst {value} ran, but the services need {limit}"
   sentence: Every requested container starts before the deadline, and keeps running until its service is deleted, unless a fault hits its node.
@@ -581,6 +607,9 @@
 - id: containers-stable
   label: Replaced or extra
   family: containers
+  rank: 1
+  traits: [final-check]
+  scorecard: {load: replicas, services: replicas}
   folded: true
   if_missed: "Warren replaced or added {value} without need"
   sentence: Each service has exactly its replicas, and they stay the same containers, except where the run itself changes them.
@@ -599,6 +628,9 @@
 - id: containers-stopped
   label: Retired but running
   family: containers
+  topic: stop
+  traits: [of-worker]
+  scorecard: {services: scale}
   folded: true
   if_missed: "{value} kept running after being retired"
   sentence: A container that Warren no longer wants really stops on its worker.
@@ -616,6 +648,9 @@
 - id: containers-died
   label: Containers that died
   family: containers
+  rank: 2
+  traits: [final-check]
+  scorecard: {load: replicas, services: replicas}
   folded: true
   if_missed: "{value} died"
   sentence: No container ends before its service is deleted, unless a fault hits its node.
@@ -635,6 +670,10 @@
 - id: containers-noticed
   label: Exits not noticed
   family: containers
+  topic: replacement
+  rank: 4
+  traits: [final-check]
+  scorecard: {services: dead-container}
   folded: true
   if_missed: "Warren did not notice the end of {value}"
   sentence: Warren soon notices that a container has ended, if its worker's heartbeats succeed.
@@ -653,6 +692,9 @@
 - id: exit-states
   label: Exits misreported
   family: containers
+  topic: exit state
+  traits: [of-worker]
+  scorecard: {services: dead-container}
   folded: true
   if_missed: "Warren listed {value} with the wrong state after the exit"
   sentence: The first ended state that Warren lists for a container is `failed` after SIGKILL, but not after a clean exit.
@@ -670,6 +712,9 @@
 - id: containers-replaced
   label: Time to replace
   family: containers
+  topic: replacement
+  traits: [from-timers]
+  scorecard: {services: dead-container}
   if_missed: "Replacing the killed containers took {value}, and the limit is {limit}"
   sentence: The service of a killed container soon has all its replicas again.
   junit_name: The service of a killed container soon has all its replicas again.
@@ -708,6 +753,8 @@
 - id: containerd-answers
   label: Silent containerd
   family: containers
+  rank: 5
+  traits: [final-check]
   folded: true
   if_missed: "The containerd of {value} stopped answering"
   sentence: containerd responds on every worker's host throughout the run.
@@ -1016,6 +1063,8 @@
 - id: side-effects
   label: Side effects
   family: containers
+  rank: 3
+  traits: [final-check]
   folded: true
   if_missed: "{value} changed without being asked to"
   sentence: A step that resizes, updates or deletes services, or kills containers, changes no other field, service or container.
@@ -1034,6 +1083,8 @@
 - id: scale-converged
   label: Services not resized
   family: rollout
+  traits: [late-work]
+  scorecard: {services: scale}
   if_missed: "{value} did not reach the requested size"
   sentence: After resizing, every service has exactly the requested replicas before the deadline.
   junit_name: After scaling, every service has exactly the requested replicas before the deadline.
@@ -1052,6 +1103,9 @@
 - id: update-finished
   label: Services not updated
   family: rollout
+  topic: update
+  traits: [late-work]
+  scorecard: {services: update}
   if_missed: "{value} did not finish updating in time"
   sentence: A rolling update replaces every replica before the deadline.
   junit_name: A rolling update replaces every replica before the deadline.
@@ -1070,6 +1124,9 @@
 - id: update-available
   label: Fewest available
   family: rollout
+  topic: update
+  traits: [bounded-count]
+  scorecard: {services: update}
   if_missed: "An update left a service with {value}"
   sentence: Every service has an available replica throughout a rolling update.
   junit_name: Every service has an available replica throughout a rolling update.
@@ -1089,6 +1146,9 @@
 - id: update-one-by-one
   label: Most unavailable
   family: rollout
+  topic: update
+  traits: [bounded-count]
+  scorecard: {services: update}
   if_missed: "An update took {value} of one service down at once"
   sentence: A rolling update takes the replicas of a service down one at a time.
   junit_name: A rolling update takes the replicas of a service down one at a time.
@@ -1108,6 +1168,7 @@
 - id: no-leftover
   label: Left after cleanup
   family: cleanup
+  scorecard: {load: delete, services: delete}
   folded: true
   if_missed: "The cleanup left {value} on the cluster"
   sentence: Nothing of the run is left on the cluster after cleanup.
@@ -1127,6 +1188,7 @@
 - id: left-on-hosts
   label: Left on hosts
   family: cleanup
+  scorecard: {load: delete, services: delete}
   folded: true
   if_missed: "The cleanup left {value} on the hosts"
   sentence: No container of the run is left on a worker's host after cleanup, whether running or stopped.
@@ -1149,6 +1211,7 @@
 - id: lost-writes
   label: Lost or doubled writes
   family: writes
+  scorecard: {any: writes, power-cut: power-cut}
   if_missed: "After the fault, {value} did not have the acknowledged effect"
   sentence: After the fault every acknowledged service exists exactly once, and no refused or deleted service exists.
   junit_name: After the fault every acknowledged create is there once, and no refused one is.
@@ -1223,6 +1286,7 @@
 - id: writes-recovered
   label: Unrecovered outages
   family: failover
+  rank: 1
   if_missed: "Writes never worked again after the fault"
   sentence: The cluster eventually accepts writes again after the fault.
   junit_name: However long writes are refused, they are acknowledged again.
@@ -1311,6 +1375,7 @@
 - id: worker-detection
   label: Loss detected
   family: workers
+  traits: [from-timers]
   if_missed: "Noticing the loss took {value}, and the limit is {limit}"
   sentence: A lost worker is marked down quickly.
   junit_name: A worker that is gone is taken for down soon.
@@ -1332,6 +1397,7 @@
 - id: workers-back
   label: Workers back
   family: workers
+  traits: [from-timers]
   if_missed: "The workers took {value} to return, and the limit is {limit}"
   sentence: After a worker or the only manager was paused or cut off, the workers are ready again soon.
   junit_name: After a pause or a cut the workers are ready again soon.
@@ -1352,6 +1418,7 @@
 - id: replicas-restored
   label: Replicas restored
   family: workers
+  traits: [from-timers]
   if_missed: "Restoring the replicas took {value}, and the limit is {limit}"
   sentence: Every replica that was on the lost worker runs elsewhere soon.
   junit_name: Every replica that was on the lost worker runs elsewhere soon.
@@ -1392,6 +1459,7 @@
 - id: worker-spread
   label: Busiest worker
   family: placement
+  traits: [bounded-count]
   if_missed: "One worker got {value} of the containers, and the limit is {limit}"
   sentence: Containers are spread over the workers.
   junit_name: Containers are spread over the workers.
@@ -1427,6 +1495,7 @@
 - id: delete-p99
   label: Delete p99
   family: cleanup
+  scorecard: {load: delete, services: delete}
   sentence: Nearly all deletes are acknowledged quickly.
   junit_name: Nearly all deletes are acknowledged quickly.
   source: "performance benchmarking guide: service delete p99 < 1 s"

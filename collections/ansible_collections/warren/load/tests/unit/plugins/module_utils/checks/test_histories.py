@@ -8,11 +8,12 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
-from ansible_collections.warren.load.plugins.module_utils.engine import journal
+from ansible_collections.warren.load.plugins.module_utils.engine import journal, loop
+from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.phases import await_containers
 from ansible_collections.warren.load.plugins.module_utils.phases.await_pace import Unplaced
+from ansible_collections.warren.load.plugins.plugin_utils._checks import histories
 from ansible_collections.warren.load.plugins.plugin_utils.report.history_text import MAX_BRIEF, story
-from ansible_collections.warren.load.plugins.plugin_utils.results import histories
 from ansible_collections.warren.load.plugins.plugin_utils.results.replay import Replay
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.checks import test_side_effects as steps
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.checks.test_side_effects import (
@@ -72,6 +73,16 @@ def test_a_wrong_reply_shows_the_writes_before_it_and_both_values(run_steps, tmp
     lines = texts(history_of("wrong-replies", tmp_path, {}).whole)
     assert f"we sent UpdateServiceImage (image {IMAGE}-next): acknowledged" in lines
     assert lines[-1] == f"GetService returned image '{IMAGE}' instead of '{IMAGE}-next'"
+
+
+def test_a_failed_write_is_shown_with_its_error(tmp_path):
+    error = "CreateService: disk full (UNKNOWN)"
+    with Reporter(tmp_path, "create", 10, loop.Stop()) as reporter:
+        reporter.event("create", service=f"wl-{RUN_ID}-0001", replicas=2)
+        reporter.event("failed", service=f"wl-{RUN_ID}-0001", error=error, attempts=1)
+    lines = texts(history_of("failed-creations", tmp_path, {"create": {"causes": {error: 1}}}).whole)
+    assert lines[0].startswith("we sent CreateService")
+    assert "disk full" in lines[0]
 
 
 def test_an_objective_without_an_example_has_no_history(run_steps, tmp_path):

@@ -13,7 +13,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.phases import await_containers, create
-from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
+from ansible_collections.warren.load.plugins.plugin_utils._checks.findings import find
 
 from .conftest import OTHER_RUN_ID, RUN_ID
 

@@ -19,12 +19,12 @@ import yaml
 from ansible import constants, context
 from ansible.parsing.splitter import parse_kv
 
+from ansible_collections.warren.load.plugins.plugin_utils._checks.findings import find
 from ansible_collections.warren.load.plugins.plugin_utils._common import command_line, shell
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils._run.run_notes import restore_notes
 from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import unreached_result
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import CLEANUP, Finding
-from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 from ansible_collections.warren.load.plugins.plugin_utils.report import command
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import plan_lines, render
 from ansible_collections.warren.load.plugins.plugin_utils.results.plain_data import plain

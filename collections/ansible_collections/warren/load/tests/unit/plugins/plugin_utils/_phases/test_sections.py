@@ -9,9 +9,9 @@ from types import SimpleNamespace
 
 import pytest
 
+from ansible_collections.warren.load.plugins.plugin_utils._checks.findings import find
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Table
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
-from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 
 FAULT = {"faults": [{"kind": "kill", "target": "manager-1", "start": 1.0, "end": None}]}
 LEAKS = {"rounds": 1, "churned": 5, "still_running": 0, "held": []}

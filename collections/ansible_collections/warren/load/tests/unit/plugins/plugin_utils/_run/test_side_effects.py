@@ -5,9 +5,9 @@
 
 import pytest
 
+from ansible_collections.warren.load.plugins.plugin_utils._checks.findings import find
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
-from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 from ansible_collections.warren.load.plugins.plugin_utils.qualify.parts import KINDS
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import run_problems
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.scenario_files import ScenarioError

@@ -8,8 +8,8 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.log_lines import Counts
+from ansible_collections.warren.load.plugins.plugin_utils._checks.crash import logs
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence
-from ansible_collections.warren.load.plugins.plugin_utils.findings.resource_rules import logs
 
 RAFT = "2027-01-01T01:54:24.872Z [ERROR] raft: "
 VOTE = RAFT + 'failed to make requestVote RPC: target="{Voter manager-1 127.0.0.1:17001}" error=EOF term=3'

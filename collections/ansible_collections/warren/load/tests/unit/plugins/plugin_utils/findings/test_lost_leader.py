@@ -9,9 +9,9 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import FAILOVER
+from ansible_collections.warren.load.plugins.plugin_utils._checks.leaks import leaks
+from ansible_collections.warren.load.plugins.plugin_utils._checks.workers import lost_workers
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence
-from ansible_collections.warren.load.plugins.plugin_utils.findings.fault_rules import lost_workers
-from ansible_collections.warren.load.plugins.plugin_utils.findings.invariant_rules import leaks
 
 
 def finding(marks=(), stranded=0, leader="manager-2", ready=0):

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.findings import rollout_rules
+from ansible_collections.warren.load.plugins.plugin_utils._checks import rollout as rollout_checks
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence
 from ansible_collections.warren.load.plugins.plugin_utils.results.rollouts import rollout_facts
 
@@ -32,7 +32,7 @@ def findings(rule, rollout):
     return list(rule(Evidence({"measurements": {"steps": {"grow": rollout}}})))
 
 
-@pytest.mark.parametrize("rule", [rollout_rules.unconverged, rollout_rules.downtime, rollout_rules.not_stopped])
+@pytest.mark.parametrize("rule", [rollout_checks.unconverged, rollout_checks.downtime, rollout_checks.not_stopped])
 def test_a_clean_rollout_has_no_findings(rule):
     assert findings(rule, SCALED) == []
 
@@ -46,7 +46,7 @@ def test_a_clean_rollout_has_no_findings(rule):
     ],
 )
 def test_an_unfinished_rollout_says_how_far_it_got_and_why(rollout, available, because):
-    (finding,) = findings(rollout_rules.unconverged, rollout | {"unconverged": 1})
+    (finding,) = findings(rollout_checks.unconverged, rollout | {"unconverged": 1})
     assert finding.sentence == (
         f"In the step `grow`, 1 of 2 services had not converged after 10 s; "
         f"4 replicas were {available}, and 6 were requested"
@@ -63,16 +63,16 @@ def test_an_unfinished_rollout_says_how_far_it_got_and_why(rollout, available, b
     ],
 )
 def test_downtime_is_a_problem_only_if_a_poll_saw_it(rollout, severity, objective, words):
-    (finding,) = findings(rollout_rules.downtime, rollout)
+    (finding,) = findings(rollout_checks.downtime, rollout)
     assert (finding.severity, finding.objective) == (severity, objective)
     assert words in finding.sentence
 
 
 def test_retired_containers_that_still_run_count_only_after_convergence():
-    (finding,) = findings(rollout_rules.not_stopped, SCALED | {"not_stopped": 2})
+    (finding,) = findings(rollout_checks.not_stopped, SCALED | {"not_stopped": 2})
     assert finding.sentence.startswith("In the step `grow`, 2 of the 3 containers")
     assert finding.sentence.endswith("15 s after the services had converged")
-    assert findings(rollout_rules.not_stopped, SCALED | {"not_stopped": 2, "unconverged": 1}) == []
+    assert findings(rollout_checks.not_stopped, SCALED | {"not_stopped": 2, "unconverged": 1}) == []
 
 
 @pytest.mark.parametrize(

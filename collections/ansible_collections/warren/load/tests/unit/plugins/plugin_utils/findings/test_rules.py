@@ -11,21 +11,23 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCENARIOS
+from ansible_collections.warren.load.plugins.plugin_utils._checks import (
+    calls,
+    cleanup,
+    containers,
+    crash,
+    creates,
+    leaks,
+    writes,
+)
+from ansible_collections.warren.load.plugins.plugin_utils._checks.findings import RULES, find
 from ansible_collections.warren.load.plugins.plugin_utils._released.outcome_filter import outcome
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.findings import (
-    call_rules,
     cause_rules,
-    container_rules,
-    fault_rules,
-    invariant_rules,
-    leftover_rules,
-    power_rules,
-    resource_rules,
     waste_rules,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence
-from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import RULES, find
 from ansible_collections.warren.load.plugins.plugin_utils.results.raft_times import APPLY
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
@@ -606,69 +608,69 @@ WASTED_CPU = {"process": "m1", "what": "cpu", "used": 90, "allowed": 10, "calls"
     ("rule", "measurements", "expected"),
     [
         (
-            call_rules.latency,
+            calls.latency,
             {"latency": {"rate_planned": 100, "rate_achieved": 89}},
             ["89 calls a second were answered instead of the planned 100"],
         ),
-        (call_rules.latency, {"latency": {"rate_planned": 100, "rate_achieved": 90}}, []),
+        (calls.latency, {"latency": {"rate_planned": 100, "rate_achieved": 90}}, []),
         (
             cause_rules.disk,
             syncing(60),
             ["The disk of m1 was slow under load: Warren was syncing in 60 % of the samples"],
         ),
         (cause_rules.disk, syncing(40), []),
-        (container_rules.creations, {"create": {"services": 9, "left_out": 2}}, ["2 of 9 creates were never sent"]),
+        (creates.creations, {"create": {"services": 9, "left_out": 2}}, ["2 of 9 creates were never sent"]),
         (
-            container_rules.running,
+            containers.running,
             {"await": PENDING, "resources": {"workers": [{"name": "w1", "log": {"first_error": "no shim"}}]}},
             ["0 of 3 containers ran", "First error logged by w1: no shim"],
         ),
         (
-            fault_rules.healthy_containers_stopped,
+            containers.healthy_containers_stopped,
             {"loss": {"bystanders": 2, "ready_end": 1, "targets": ["w1"]}},
             ["Warren stopped 2 healthy containers on workers that the fault on w1 did not hit"],
         ),
-        (invariant_rules.containers, {"invariants": {"examples": {"skipped": ["w2 got none."]}}}, ["w2 got none"]),
+        (containers.containers, {"invariants": {"examples": {"skipped": ["w2 got none."]}}}, ["w2 got none"]),
         (
-            invariant_rules.containers,
+            containers.containers,
             {"invariants": {"containers_changed": 1, "containers_moved": 1, "examples": {"containers": ["web"]}}},
             ["Warren moved 1 container to another node"],
         ),
         (
-            invariant_rules.writes,
+            writes.writes,
             {"invariants": {"creates_lost": 1, "deletes_lost": 2}},
             ["Warren acknowledged 1 create without effect", "Warren acknowledged 2 deletes without effect"],
         ),
         (
-            invariant_rules._leaked_records,
+            leaks._leaked_records,
             {"failing": FAILING},
             ["Warren replaced 12 failing containers a minute, and leaked 8 of their records a minute"],
         ),
         (
-            invariant_rules._leaked_records,
+            leaks._leaked_records,
             {"failing": FAILING, "hollow": {"limits": {"forgotten_stops": 4}}},
             ["Warren replaced 12 failing containers a minute, and hollow workers left 8"],
         ),
         (
-            invariant_rules._leaked_records,
+            leaks._leaked_records,
             {"failing": FAILING | {"leaked": 0, "ended": 0}},
             ["No container of the failing services ended in 30 s"],
         ),
-        (leftover_rules.service_leaks, levelled_off("heap"), ["The heap of m1 fills up, which is not a leak"]),
+        (leaks.service_leaks, levelled_off("heap"), ["The heap of m1 fills up, which is not a leak"]),
         (
-            leftover_rules.service_leaks,
+            leaks.service_leaks,
             levelled_off("open_files"),
             ["The open files of m1 fill up, which is not a leak"],
         ),
-        (leftover_rules.leftovers, {"cleanup": {"services_left": 2}}, ["2 services of the run could not be deleted"]),
+        (cleanup.leftovers, {"cleanup": {"services_left": 2}}, ["2 services of the run could not be deleted"]),
         (
-            leftover_rules.leftovers,
+            cleanup.leftovers,
             {"cleanup": {"orphans_found": 1}},
             ["Cleanup found 1 container record whose service had been deleted earlier"],
         ),
-        (resource_rules.crashes, CRASHED, ["m1 exited during the run"]),
+        (crash.crashes, CRASHED, ["m1 exited during the run"]),
         (
-            resource_rules.crashes,
+            crash.crashes,
             CRASHED | {"faults": {"faults": [{"target": "m1", "evidence": {"crash": {"code": 1}}}]}},
             [],
         ),
@@ -683,18 +685,18 @@ def test_how_the_findings_of_a_rule_begin(rule, measurements, expected):
 @pytest.mark.parametrize("starts_failed", [False, True])
 def test_failed_starts_rule_out_a_slow_pull(starts_failed):
     measurements = {"await": PENDING, "containers": {"hosts": 1}, "failed_starts": {"is_cause": starts_failed}}
-    (finding,) = container_rules.running(Evidence({"measurements": measurements}))
+    (finding,) = containers.running(Evidence({"measurements": measurements}))
     assert ("still be pulling" in finding.advice) != starts_failed
 
 
 def test_a_measured_scheduler_period_replaces_the_assumed_one():
     evidence = Evidence({"measurements": {"latency": probed(2.0)}})
-    assert container_rules._scheduler_period(evidence) == (2.0, "as measured")
+    assert containers._scheduler_period(evidence) == (2.0, "as measured")
 
 
 def test_a_power_cut_without_a_recent_create_tested_nothing():
     evidence = Evidence({"measurements": {"audit_writes": {"files": {"tested": False, "shown": 5}}}})
-    (finding,) = power_rules.untested_cut(evidence)
+    (finding,) = writes.untested_cut(evidence)
     assert "no create was acknowledged in the last second" in finding.sentence
 
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.warren.load.plugins.plugin_utils._checks.findings import find
 from ansible_collections.warren.load.plugins.plugin_utils.findings import start_rules
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence
-from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 from ansible_collections.warren.load.plugins.plugin_utils.results.failed_starts import failed_start_metrics
 
 

@@ -16,8 +16,8 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import conclude, judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
+from ansible_collections.warren.load.plugins.plugin_utils._checks.owed import enforce
 from ansible_collections.warren.load.plugins.plugin_utils.qualify import overall_verdict
-from ansible_collections.warren.load.plugins.plugin_utils.results import missing_verdicts
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 from ansible_collections.warren.load.tests.support.replayed_runs import set_value
@@ -59,7 +59,7 @@ class ChangedPart:
             change(measurements)
         rows = [ROWS[key] for key in dict.fromkeys([*self.paths, *(entry["id"] for entry in self.owed)])]
         judged = judge(measurements, self.results["audit"], rows, scale=run["scale"], marks=run["marks"])
-        objectives = missing_verdicts.enforce(self.owed, judged["judgements"], measurements)
+        objectives = enforce(self.owed, judged["judgements"], measurements)
         others = [row for row in self.results["judgement"]["objectives"] if row["id"] not in {row.id for row in rows}]
         judgement = {**conclude(objectives), "objectives": [*objectives, *others]}
         results = self.results | {"measurements": measurements, "judgement": judgement}

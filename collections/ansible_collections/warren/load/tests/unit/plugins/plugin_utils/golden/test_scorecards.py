@@ -12,9 +12,9 @@ import xml.etree.ElementTree as ET
 
 import pytest
 
+from ansible_collections.warren.load.plugins.plugin_utils._checks.writes import untested_cut
 from ansible_collections.warren.load.plugins.plugin_utils._common import command_line, shell
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence
-from ansible_collections.warren.load.plugins.plugin_utils.findings.power_rules import untested_cut
 from ansible_collections.warren.load.plugins.plugin_utils.qualify import scorecard
 from ansible_collections.warren.load.plugins.plugin_utils.qualify.parts import Part, Qualification
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render

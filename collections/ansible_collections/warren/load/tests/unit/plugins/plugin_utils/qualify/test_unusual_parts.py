@@ -9,6 +9,7 @@ import dataclasses
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.qualify import overall_verdict, scores
+from ansible_collections.warren.load.plugins.plugin_utils.qualify.row_figures import outage_too_short
 from ansible_collections.warren.load.tests.support.scorecards import Stored
 
 
@@ -75,5 +76,8 @@ def test_a_defect_that_is_listed_as_fixed_fails_its_own_row_whichever_part_saw_i
 def test_only_an_outage_that_was_measured_can_be_too_short(stored):
     parts = {attempt.side: overall_verdict.read_part(stored.series, attempt) for attempt in stored.series.attempts}
     parts["worker-loss"].run.document["measurements"]["loss"]["undetected"] = 1
-    assert scores.outage_too_short(list(parts.values())) == "the build did not mark a dead worker down"
-    assert scores.outage_too_short([parts["worker-loss"]]) == ""
+    assert (
+        outage_too_short(scores.measurements_by_part(list(parts.values())))
+        == "the build did not mark a dead worker down"
+    )
+    assert outage_too_short(scores.measurements_by_part([parts["worker-loss"]])) == ""

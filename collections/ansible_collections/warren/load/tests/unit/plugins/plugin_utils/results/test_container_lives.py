@@ -8,7 +8,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
-from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
+from ansible_collections.warren.load.plugins.plugin_utils._checks.findings import find
 from ansible_collections.warren.load.plugins.plugin_utils.results import container_lives
 from ansible_collections.warren.load.plugins.plugin_utils.results.container_lives import container_metrics
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives

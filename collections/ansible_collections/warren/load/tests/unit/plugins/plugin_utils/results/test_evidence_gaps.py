@@ -24,7 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
-from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
+from ansible_collections.warren.load.plugins.plugin_utils._checks.findings import find
 from ansible_collections.warren.load.plugins.plugin_utils.results import container_lives, process_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.leaks import leaks
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives

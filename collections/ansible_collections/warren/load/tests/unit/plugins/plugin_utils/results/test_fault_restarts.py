@@ -4,9 +4,9 @@
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.causes import Causes, failed_phase
+from ansible_collections.warren.load.plugins.plugin_utils._checks.crash import crashes
+from ansible_collections.warren.load.plugins.plugin_utils._checks.failover import failed_restarts
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence
-from ansible_collections.warren.load.plugins.plugin_utils.findings.resource_rules import crashes
-from ansible_collections.warren.load.plugins.plugin_utils.findings.restart_rules import failed_restarts
 from ansible_collections.warren.load.plugins.plugin_utils.results import defects, fault_restarts, start_crashes
 
 SERVED = {"result": "served", "behind_at": 122.5, "served_at": 123.0, "records": 9, "lacking": 0}

@@ -16,7 +16,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import conclude, judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
-from ansible_collections.warren.load.plugins.plugin_utils.results import missing_verdicts
+from ansible_collections.warren.load.plugins.plugin_utils._checks.owed import _gap, enforce
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 from ansible_collections.warren.load.tests.support.replayed_runs import set_value
@@ -52,7 +52,7 @@ class Stored:
     def is_green(self, measurements):
         run, rows = self.results["run"], [ROWS[name] for name in self.passed]
         judged = judge(measurements, self.results["audit"], rows, scale=run["scale"], marks=run["marks"])
-        return conclude(missing_verdicts.enforce(self.owed, judged["judgements"], measurements))["green"]
+        return conclude(enforce(self.owed, judged["judgements"], measurements))["green"]
 
 
 def remove(measurements, path):
@@ -106,7 +106,7 @@ SHORT = {"growth": {"needs": 900}}
 def test_only_an_observation_excuses_an_owed_verdict(objective, excusing, not_excusing):
     def is_required(measurements):
         judged = judge(measurements, {}, [ROWS[objective]], scale="small")["judgements"]
-        return "required" in missing_verdicts.enforce([{"id": objective, "label": ""}], judged, measurements)[0]
+        return "required" in enforce([{"id": objective, "label": ""}], judged, measurements)[0]
 
     assert [is_required(measurements) for measurements in (excusing, not_excusing, {})] == [False, True, True]
 
@@ -115,7 +115,7 @@ def test_only_an_observation_excuses_an_owed_verdict(objective, excusing, not_ex
 def test_a_process_that_stopped_reporting_does_not_waive_a_trend(objective):
     measurements = {"resources": {"managers": [{"goroutines": None, "open_files": None}]}}
     judged = judge(measurements, {}, [ROWS[objective]], scale="small")["judgements"]
-    assert missing_verdicts.enforce([{"id": objective, "label": ""}], judged, measurements)[0]["required"]
+    assert enforce([{"id": objective, "label": ""}], judged, measurements)[0]["required"]
 
 
 @pytest.mark.parametrize(
@@ -123,4 +123,4 @@ def test_a_process_that_stopped_reporting_does_not_waive_a_trend(objective):
 )
 def test_every_process_that_was_readable_owes_samples(sampled, gap):
     measurements = {"resources": {"managers": [{} for _number in range(sampled)]}}
-    assert missing_verdicts._gap({"processes": {"managers": 2}}, measurements) == gap
+    assert _gap({"processes": {"managers": 2}}, measurements) == gap

@@ -9,7 +9,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
-from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
+from ansible_collections.warren.load.plugins.plugin_utils._checks.findings import find
 from ansible_collections.warren.load.plugins.plugin_utils.results import waste
 
 MB, START, SECONDS = 1 << 20, 1000, 60

@@ -11,11 +11,11 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.objectives import judging, rows
+from ansible_collections.warren.load.plugins.plugin_utils._checks.findings import find
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils._run import steps as step_stages
 from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
 from ansible_collections.warren.load.plugins.plugin_utils._run.watch import steady_load_start
-from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import fault_steps, scenario_files
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.scenario_files import ScenarioError
 

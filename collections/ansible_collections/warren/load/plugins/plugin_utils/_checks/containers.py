@@ -1,86 +1,63 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-
-"""Findings about creating, placing and running containers."""
+"""The families `containers` and `placement`: containers are scheduled, run, stay and stop."""
 
 from __future__ import annotations
 
+import dataclasses
+import functools
 import math
 from collections.abc import Iterator
 
-from ansible_collections.warren.load.plugins.module_utils.api.errors import other_than_timeouts
-from ansible_collections.warren.load.plugins.module_utils.api.known_defects import PLACEMENT
-from ansible_collections.warren.load.plugins.module_utils.api.timers import (
-    SCHEDULER_TICK,
-)
-from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import UNRESPONSIVE_KINDS
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import MANAGER_OUTAGE, PLACEMENT
+from ansible_collections.warren.load.plugins.module_utils.api.timers import SCHEDULER_TICK
+from ansible_collections.warren.load.plugins.module_utils.checks.events import COMPARED
 from ansible_collections.warren.load.plugins.module_utils.phases.victims import SIGKILL, SIGTERM
-from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
-from ansible_collections.warren.load.plugins.plugin_utils.results.kill_steps import kills, misreported_ends
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
-    lookup,
-    read,
-    require,
-    rows_at,
-    tree_at,
-)
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
-from ansible_collections.warren.load.plugins.plugin_utils.results.process_figures import worker_rows
-
-from .evidence import (
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, number, pluralize, truncate_list
+from ansible_collections.warren.load.plugins.plugin_utils._phases.rollout import rollout_options
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import (
     MAX_HOSTS_NAMED,
     NOTICE,
     Evidence,
     Finding,
     about,
+    for_each_fault,
     format_counts,
     is_scheduler_test,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes, side_effects
+from ansible_collections.warren.load.plugins.plugin_utils.results.kill_steps import kills, misreported_ends
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    count_at,
+    lookup,
+    read,
+    require,
+    rows_at,
+    text_at,
+    texts_at,
+    tree_at,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Terms
+from ansible_collections.warren.load.plugins.plugin_utils.results.process_figures import worker_rows
 
-SLACK = 1.0  # unused; kept because earlier releases exported it
+from .base import Check
+from .examples import Example, Missed, first_changed, of_container, unsettled_service
+from .planned import Planned, containerd_terms, sees_every_containerd, with_needs, with_probes
+from .workers import if_stranded
 
 
-@about("creates")
-def creations(evidence: Evidence) -> Iterator[Finding]:
-    services = evidence.read("create.services")
-    failed, ambiguous = evidence.count("create.failed"), evidence.count("create.ambiguous")
-    # Creates cannot succeed while a fault keeps the only manager down. The write check judges their outcome.
-    severity = "note" if evidence.get("failover.imposed") and "failed-creations" not in evidence.missed else "problem"
-    if failed:
-        causes = format_counts(evidence.counts("create.causes"))
-        yield Finding(
-            "create-failed", severity, f"{failed} of {services} creates failed{causes}", objective="failed-creations"
-        )
-    if failed_probes := evidence.count("create.probes_failed"):
-        causes = format_counts(evidence.counts("latency.probes.errors") or evidence.counts("await.probes.errors"))
-        yield Finding(
-            "create-probes",
-            "problem",
-            f"{pluralize(failed_probes, 'probe service')} could not be created{causes}",
-            objective="failed-creations",
-        )
-    if ambiguous:
-        yield Finding(
-            "create-ambiguous",
-            severity,
-            f"The outcome of {pluralize(ambiguous, 'create')} is unknown: no answer came, and no service with that "
-            "name was found",
-        )
-    if left_out := evidence.count("create.left_out"):
-        yield Finding("create-left-out", "problem", f"{left_out} of {services} creates were never sent")
-    if unanswered := evidence.count("create.found"):
-        yield Finding(
-            "create-found",
-            "note",
-            f"{pluralize(unanswered, 'service')} had been created although the create call got no reply",
-        )
-    if retries := evidence.count("create.retries"):
-        yield Finding(
-            "create-retries",
-            "note",
-            f"{pluralize(retries, 'create')} had to be sent again, to another manager or later",
-        )
+def _container_terms(plan: Planned) -> Terms | bool:
+    """Return the terms of an objective on containers. Where no containerd can be read, Warren's records are judged."""
+    return with_needs(
+        containerd_terms(plan) or Terms(partial=plan.hosts.containerds.listed > 0), *plan.checks("invariants")
+    )
+
+
+def _running_terms(plan: Planned) -> Terms | bool:
+    if "hollow" in plan.schedule.run["marks"]:
+        return plan.has("await") and with_needs(_container_terms(plan), "invariants.containers_running")
+    return plan.awaits_containers and with_needs(_container_terms(plan), "containers.running")
 
 
 def _may_be_pulling(evidence: Evidence) -> bool:
@@ -132,6 +109,127 @@ def running(evidence: Evidence) -> Iterator[Finding]:
     first_errors = {row.get("name"): lookup(row, "log.first_error") for row in workers}
     for name, line in [(name, line) for name, line in first_errors.items() if line][:MAX_HOSTS_NAMED]:
         yield Finding(f"not-running-{name}", "problem", f"First error logged by {name}: {line}")
+
+
+@about("containers")
+def containers(evidence: Evidence) -> Iterator[Finding]:
+    # If the wait did not end, its own message names the skipped nodes.
+    if evidence.get("await.settled") is not False:
+        for sentence in texts_at(evidence.measurements, "invariants.examples.skipped"):
+            yield Finding("nodes-skipped", "problem", sentence.removesuffix("."))
+    yield from healthy_containers_stopped(evidence)
+    faults = (episode for episode in fault_episodes.each(evidence.measurements) if count_at(episode, "loss.bystanders"))
+    explained = sum(count_at(episode, "loss.bystanders", "recovery.bystanders_starting") or 0 for episode in faults)
+    if evidence.count("invariants.containers_changed") <= explained:
+        return
+    ended, extra, moved = (evidence.count(f"invariants.containers_{name}") for name in ("ended", "extra", "moved"))
+    parts = [f"{pluralize(ended, 'container')} stopped or failed although nothing asked for that"] if ended else []
+    if moved:
+        parts.append(f"Warren moved {pluralize(moved, 'container')} to another node")
+    if extra:
+        parts.append(f"Warren created {pluralize(extra, 'container')} beyond the services' replicas")
+    examples = texts_at(evidence.measurements, "invariants.examples.containers")
+    if parts:
+        yield Finding(
+            "containers-changed",
+            "problem",
+            ", and ".join(parts),
+            f"For example, {examples[0]}.",
+            objective="containers-stable",
+        )
+
+
+@for_each_fault
+@about("containers")
+def healthy_containers_stopped(evidence: Evidence) -> Iterator[Finding]:
+    """Report the healthy containers that Warren stopped although the fault did not hit their workers."""
+    count = evidence.count("loss.bystanders")
+    if not count or not evidence.count("loss.ready_end"):  # if all workers were lost, lost_workers() says so
+        return
+    names, stopped_text = " and ".join(map(str, evidence.rows("loss.targets"))), pluralize(count, "healthy container")
+    if starting := evidence.count("recovery.bystanders_starting"):
+        stopped_text += f" (and {starting} still starting)"
+    if not evidence.get("failover.imposed"):
+        sentence = f"Warren stopped {stopped_text} on workers that the fault on {names} did not hit"
+        yield if_stranded(
+            evidence, Finding("containers-bystanders", "problem", sentence, objective="containers-stable")
+        )
+        return
+    sentence = f"After {names} came back, Warren stopped {stopped_text}"
+    finding = Finding("containers-bystanders", "problem", sentence, objective="containers-stable")
+    if down := evidence.count("loss.down"):
+        why = f"It marked {down} of {evidence.format_count('loss.workers', 'worker')} down after its own outage."
+        finding = dataclasses.replace(
+            finding, because=f"{why} {MANAGER_OUTAGE.link}", details=[why], defects=[MANAGER_OUTAGE.id]
+        )
+    yield finding
+
+
+@about("containers")
+def harmed_services(evidence: Evidence) -> Iterator[Finding]:
+    for key, effects in side_effects.of_steps(evidence.measurements).items():
+        if count := count_at(effects, "harmed"):
+            step = f"the step `{key}`" if key else "the step"
+            yield Finding(
+                f"side-effects-{key}".rstrip("-"),
+                "problem",
+                f"During {step}, {pluralize(count, 'service')} changed in a way that no write asked for",
+                f"For example, {_describe_harm(rows_at(effects, 'examples')[0])}.",
+                objective="side-effects",
+                step=key,
+            )
+
+
+def _describe_harm(harm: Measurements) -> str:
+    name = f"{harm['service']}{'' if harm['written'] else ', to which the step sent no write,'}"
+    if harm["gone"]:
+        return f"{name} is gone"
+    changes = []
+    if fields := texts_at(harm, "fields"):
+        changes.append(f"has another value in {all_of(fields)}")
+    if stopped := count_at(harm, "stopped"):
+        changes.append(f"lost {pluralize(stopped, 'container')} that should have stayed")
+    if added := count_at(harm, "added"):
+        changes.append(f"got {pluralize(added, 'container')} too many")
+    return f"{name} {all_of(changes)}"
+
+
+def _harmed(miss: Missed) -> Example | None:
+    effects = side_effects.of_steps(miss.measurements)
+    service = miss.named(
+        text_at(row, "service") for row in rows_at(effects.get(miss.step) or effects.get(""), "examples")
+    )
+    steps = [event for event in miss.replay.of_kind(COMPARED) if miss.step in ("", event["step"])]
+    return Example(service, since=steps[0]["since"], until=steps[0]["t"], counted=True) if service and steps else None
+
+
+def _observes_containers(plan: Planned) -> bool:
+    return sees_every_containerd(plan) if plan.schedule.run["real_workers"] else plan.hosts.hollow_logs
+
+
+def _retires_containers(plan: Planned) -> bool:
+    """Return whether a step retires containers that can be observed. A `settle` may delete them before they are due."""
+    resizes = (rollout_options(plan.schedule.options(step)) for step in plan.steps("scale"))
+    retires = plan.has("rolling_update") or any(size["containers"] < size["containers_before"] for size in resizes)
+    return retires and _observes_containers(plan) and not plan.has("settle", "faults")
+
+
+@about("containers")
+def not_stopped(evidence: Evidence) -> Iterator[Finding]:
+    if count := evidence.count("retired.not_stopped"):
+        yield Finding(
+            "containers-not-stopped",
+            "problem",
+            f"{count} of the {evidence.format_count('retired.observed', 'container')} that Warren retired still ran on "
+            f"{truncate_list(list(evidence.counts('retired.nodes')), 2)} {evidence.read('retired.timeout')} s later",
+            f"For example, {evidence.get('retired.example')}.",
+            objective="containers-stopped",
+        )
+
+
+def _ends_containers(plan: Planned) -> bool:
+    ends_some = plan.has("kill_containers") or (bool(plan.schedule.run["failing"]) and plan.has("hold"))
+    return ends_some and _observes_containers(plan)
 
 
 @about("containers")
@@ -299,48 +397,29 @@ def burst(evidence: Evidence) -> Iterator[Finding]:
         )
 
 
-def clocks(evidence: Evidence) -> Iterator[Finding]:
-    if impossible := evidence.count("await.impossible"):
-        yield Finding(
-            "impossible-times",
-            "warning",
-            f"{pluralize(impossible, 'container time')} cannot be right: the time is negative, or longer than the run "
-            "waited",
-            "Check whether a clock was set during the run, and whether the managers timestamp their records. An "
-            "objective that is judged on the remaining times can fail but not pass.",
-        )
+def _misreported(miss: Missed) -> Example | None:
+    return of_container(f"steps.{miss.step}.example")(miss) or of_container("kill_containers.example")(miss)
 
 
-@about("containers", "workers", "crash")
-def heartbeats(evidence: Evidence) -> Iterator[Finding]:
-    # Skip capacity searches: they overload the cluster on purpose, and have their own report of failed heartbeats.
-    if evidence.get("capacity"):
-        return
-    silenced = any(fault["kind"] in UNRESPONSIVE_KINDS for fault in evidence.table("faults.faults"))
-    errors = evidence.counts("hollow.errors")
-    if missed := evidence.count("hollow.missed_deadlines"):
-        errors = other_than_timeouts({"errors": errors, "timeouts": evidence.get("hollow.timeouts")})
-        yield Finding(
-            "heartbeats-missed",
-            "note" if silenced else "problem" if evidence.missed else "warning",
-            f"Hollow workers missed {pluralize(missed, 'heartbeat deadline')}",
-            "A hollow worker's heartbeat times out after 5 s.",
-        )
-    if errors:
-        yield Finding(
-            "worker-errors",
-            "note" if silenced else "warning",
-            f"Hollow workers reported {pluralize(sum(errors.values()), 'error')}{format_counts(errors)}",
-        )
-
-
-@about("containers")
-def polling(evidence: Evidence) -> Iterator[Finding]:
-    poll_time, duration = evidence.value("await.poll_time"), evidence.value("await.duration")
-    if evidence.count("await.polls") > 1 and poll_time is not None and duration and poll_time > 0.1 * duration:
-        yield Finding(
-            "polling",
-            "warning",
-            f"Polling for running containers took {number(poll_time)} of {number(duration)} s, so the polling itself "
-            "added load",
-        )
+_UNREPLACED = unsettled_service("kill_containers")
+CHECKS = {
+    "scheduler-latency": Check(functools.partial(with_probes, "await.overall_scheduling_latency.p99")),
+    "containers-running": Check(_running_terms, lambda miss: unsettled_service("await")(miss) or first_changed(miss)),
+    "containers-stable": Check(
+        lambda plan: plan.awaits_containers and Terms(needs=plan.checks("invariants")), first_changed
+    ),
+    "containers-died": Check(lambda plan: plan.awaits_containers and _container_terms(plan), first_changed),
+    "containers-noticed": Check(
+        _ends_containers, lambda miss: _UNREPLACED(miss) or of_container("containers.example")(miss)
+    ),
+    "containers-replaced": Check(example=_UNREPLACED),
+    "containers-stopped": Check(
+        _retires_containers, of_container("retired.container"), lambda run: bool(lookup(run, "retired.exempt"))
+    ),
+    "containerd-answers": Check(containerd_terms),
+    # A build may delete the record of an ended container before a poll sees its state.
+    "exit-states": Check(lambda _plan: False, _misreported),
+    "side-effects": Check(example=_harmed),
+    "worker-spread": Check(lambda plan: plan.has("await")),
+    **dict.fromkeys(("load-held", MANAGER_OUTAGE.id), Check(example=first_changed)),
+}

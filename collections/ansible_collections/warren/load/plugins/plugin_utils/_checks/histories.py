@@ -10,19 +10,26 @@ import typing as t
 from collections import Counter, defaultdict
 
 from ansible_collections.warren.load.plugins.module_utils.checks.events import WRONG_REPLY
+from ansible_collections.warren.load.plugins.module_utils.objectives.causes import objective_id
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    counts_at,
+    rows_at,
+    text_at,
+    texts_at,
+    tree_at,
+    value_at,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.process_figures import worker_rows
+from ansible_collections.warren.load.plugins.plugin_utils.results.replay import Entry, Replay, some_ids
 
-from . import examples
-from .measurement import counts_at, rows_at, text_at, texts_at, tree_at, value_at
-from .process_figures import worker_rows
-from .replay import Entry, Replay, some_ids
+from . import check_of, examples
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
 
     from ansible_collections.warren.load.plugins.module_utils.checks.writes import Service
     from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
-
-    from .model import History, Measurements
+    from ansible_collections.warren.load.plugins.plugin_utils.results.model import History, Measurements
 
 MAX_ENTRIES = 40
 MAX_HISTORIES = 12
@@ -66,7 +73,10 @@ def build(
     """Return the histories by the id of the judgement. ``lives`` is from observed_lives()."""
     histories: dict[str, History] = {}
     for judgement in misses:
-        example = examples.choose(judgement, measurements, replay) if len(histories) < MAX_HISTORIES else None
+        check = check_of(judgement.get("defect") or objective_id(judgement))
+        example = (
+            check.example(examples.Missed(judgement, measurements, replay)) if len(histories) < MAX_HISTORIES else None
+        )
         if example and (history := _history(example, measurements, replay, lives)):
             histories[judgement["id"]] = history
     return histories

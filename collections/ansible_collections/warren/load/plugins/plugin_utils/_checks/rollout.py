@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Findings about resizing and rolling updates. PRIVATE to the collection."""
+"""The family `rollout`: resizes and rolling updates."""
 
 from __future__ import annotations
 
@@ -9,20 +9,17 @@ from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import ROLLING_UPDATE
 from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
-    counts_at,
-    read,
-    require,
-    value_at,
-)
-from ansible_collections.warren.load.plugins.plugin_utils.results.rollouts import rollouts
-
-from .evidence import (
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import (
     Evidence,
     Finding,
     about,
     format_counts,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import counts_at, read, require, value_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.rollouts import rollouts
+
+from .base import Check
+from .examples import Example, Missed, unsettled_service
 
 
 @about("rollout")
@@ -87,6 +84,15 @@ def downtime(evidence: Evidence) -> Iterator[Finding]:
             )
 
 
+def _updated(miss: Missed) -> Example | None:
+    replay = miss.replay
+    span = replay.span_of(miss.step or "rolling_update")
+    services = [service for service in replay.ledger.services.values() if len(service.writes_of("image")) > 1]
+    if not (span and services):
+        return None
+    return Example(max(services, key=lambda service: replay.wanted_at(service, span[0])), "", *span)
+
+
 @about("rollout")
 def not_stopped(evidence: Evidence) -> Iterator[Finding]:
     """Report retired containers that are still recorded as running, unless any was seen running on a worker."""
@@ -108,3 +114,10 @@ def not_stopped(evidence: Evidence) -> Iterator[Finding]:
                 f"{number(require(step, 'duration') - require(step, 'time'))} s after the services had converged",
                 because,
             )
+
+
+CHECKS = {
+    "scale-converged": Check(example=unsettled_service("scale")),
+    "update-finished": Check(example=unsettled_service("rolling_update")),
+    **dict.fromkeys(("update-available", "update-one-by-one", ROLLING_UPDATE.id), Check(example=_updated)),
+}

@@ -1,8 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-
-"""Findings about measured calls, and about the generator that sent them."""
+"""The families `calls` and `reads`: the latency of timed calls."""
 
 from __future__ import annotations
 
@@ -19,26 +18,29 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     SCHEDULER_TICK,
     WORKER_POLL,
 )
-from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import mean_share
-from ansible_collections.warren.load.plugins.module_utils.objectives.judging import audit_reasons, shortfalls
+from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, mean_share
+from ansible_collections.warren.load.plugins.module_utils.timing.methods import parse_mix
 from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import highest_rate_text
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
-    count_at,
-    counts_at,
-    lookup,
-    tail_of,
-    tree_at,
-    value_at,
-)
-
-from .evidence import (
+from ansible_collections.warren.load.plugins.plugin_utils._phases import call_phase
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import (
     BUSY,
     Evidence,
     Finding,
     about,
     format_counts,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    count_at,
+    counts_at,
+    tail_of,
+    tree_at,
+    value_at,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Terms
+
+from .base import Check
+from .planned import CALLING, Planned
 
 TIMERS = (
     (WORKER_POLL, "the workers' poll"),
@@ -53,46 +55,25 @@ SLOW_READ, SLOWDOWN_FACTOR = 50.0, 5.0
 _OMISSION = "A closed loop sends fewer calls while the server stalls, which hides the stall (coordinated omission)."
 
 
-@about(role=BUSY)
-def audit_void(evidence: Evidence) -> Iterator[Finding]:
-    if reasons := audit_reasons(evidence.audit):
-        yield Finding(
-            "audit-void",
-            "warning",
-            f"The generator was not fit to measure: {'; '.join(reason.rstrip('.') for reason in reasons)}",
-            "A latency objective fails only if it would also fail without the generator's delay. Use a generator with "
-            "an idle CPU.",
-            advice="Give the generator a host with an idle CPU.",
-        )
-    if shortfall_texts := shortfalls(evidence.audit):
-        yield Finding(
-            "less-offered",
-            "warning",
-            f"The generator sent less than planned: {'; '.join(shortfall_texts)}",
-            objective="calls-answered",
-        )
-    disturbance = lookup(evidence.audit, "managers.disturbance")
-    in_doubt = evidence.invalid and not evidence.audit.get("test_bed")
-    if (host := evidence.get("resources.small_host.host")) and (disturbance or in_doubt):
-        yield Finding(
-            "manager-disturbed",
-            "warning",
-            f"The host is too small for this load: when the CPUs of {host} were all busy, the run's own processes "
-            f"used {evidence.value('resources.small_host.own_cpu'):.0f} % of their time",
-            advice="Use a host with more cores, give the managers their own hosts, or run a smaller load.",
-        )
-    elif disturbance:
-        stolen, waited = (value_at(evidence.audit, f"managers.{name}") or 0 for name in ("stolen", "disturbed"))
-        remedy = "Run again when no other program uses the host."
-        if 2 * stolen > waited:
-            remedy = "Give the managers dedicated cores."
-        yield Finding(
-            "manager-disturbed",
-            "warning",
-            f"The host was busy: {disturbance}",
-            f"An objective that misses its limit only because of the busy host is marked invalid. {remedy}",
-            advice=remedy,
-        )
+def _has_constant_rate(plan: Planned) -> bool:
+    options = plan.options(*CALLING)
+    closed_loop = options["step"]["phase"] == "latency" and options["latency_concurrency"]
+    return not closed_loop and options["latency_arrivals"] not in RISING
+
+
+def _tail_terms(plan: Planned) -> Terms | bool:
+    """Return the terms of a tail latency objective, or False if the calls have no constant rate.
+
+    A fault shortens the measured time, and a throughput step ends early once it has enough samples.
+    """
+    options = plan.options(*CALLING)
+    is_too_short = call_phase.sending_seconds(options) < call_phase.MIN_DURATION_FRACTION * options["latency_window"]
+    may_end_early = options["step"].get("beside_fault", False) or options["step"]["phase"] == "throughput"
+    return _has_constant_rate(plan) and Terms(partial=is_too_short or may_end_early)
+
+
+def _lists_services(plan: Planned) -> bool:
+    return _has_constant_rate(plan) and "ListServices" in parse_mix(plan.options(*CALLING)["latency_methods"])
 
 
 @about("calls")
@@ -138,60 +119,6 @@ def latency(evidence: Evidence) -> Iterator[Finding]:
             f"{number(lag)} of the {number(response)} ms response time at {tail} is {source}",
             role=BUSY,
         )
-
-
-@about("replies")
-def wrong_replies(evidence: Evidence) -> Iterator[Finding]:
-    if wrong_count := evidence.count("replies.wrong"):
-        examples = [f"{str(example).rstrip('.')}." for example in evidence.rows("replies.examples")[:3]]
-        yield Finding(
-            "wrong-replies",
-            "problem",
-            f"{wrong_count} of {evidence.format_count('replies.checked', 'checked reply', 'checked replies')} "
-            f"{'was' if wrong_count == 1 else 'were'} wrong",
-            " ".join(examples),
-            details=examples,
-            objective="wrong-replies",
-        )
-
-
-@about("reads")
-def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
-    """Report list calls that failed or slowed down sharply while services were being created or deleted."""
-    idle_median = evidence.value("latency.response_time.p50")
-    for phase in (name for name in evidence.measurements if name != "steps" and evidence.get(f"{name}.reads")):
-        verb = "deleted" if "services_left" in tree_at(evidence.measurements, phase) else "created"
-        calls, median = (
-            evidence.format_count(f"{phase}.reads.calls", "list"),
-            evidence.value(f"{phase}.reads.response_time.p50"),
-        )
-        if errors := evidence.count(f"{phase}.reads.error_count"):
-            causes = format_counts(evidence.counts(f"{phase}.reads.errors"))
-            sentence = f"{errors} of {calls} failed while services were {verb}{causes}"
-            yield Finding(f"reads-failed-{phase}", "note" if evidence.get("faults.faults") else "problem", sentence)
-        elif median and median > max(SLOW_READ, SLOWDOWN_FACTOR * (idle_median or 0.0)):
-            when_idle = f", and {number(idle_median)} ms in the latency phase" if idle_median else ""
-            yield Finding(
-                f"reads-slow-{phase}",
-                "warning",
-                f"ListServices took {number(median)} ms (median) while services were {verb}{when_idle}",
-            )
-
-
-@about(role=BUSY)
-def generator_overhead(evidence: Evidence) -> Iterator[Finding]:
-    """Warn if most of the measured latency is overhead on the load generator's host rather than time in Warren."""
-    for percentile in (tail_of(evidence.get("latency.response_time")), "p50"):
-        overhead = evidence.value(f"latency.calibration.response_time.{percentile}")
-        response = evidence.value(f"latency.response_time.{percentile}")
-        if overhead is not None and response and response > 1.0 and overhead > 0.5 * response:
-            yield Finding(
-                "host-floor",
-                "warning",
-                f"Most of the {percentile} of {number(response)} ms comes from the generator's host: during "
-                f"calibration, calls to a dummy server on that host took {number(overhead)} ms",
-            )
-            return
 
 
 @about("calls")
@@ -271,16 +198,39 @@ def retried(evidence: Evidence) -> Iterator[Finding]:
     )
 
 
-def generator(evidence: Evidence) -> Iterator[Finding]:
-    neighbours: list[str] = []
-    for part in [evidence.audit, *evidence.audit.values()]:
-        if isinstance(part, dict) and isinstance(part.get("shares_host_with"), list):
-            neighbours += [str(name) for name in part["shares_host_with"] if str(name) not in neighbours]
-    if neighbours:
-        names = ", ".join(neighbours[:3]) + (" and more" if len(neighbours) > 3 else "")
-        yield Finding("shared-host", "warning", f"The generator shared the CPU of its host with {names}")
+def _reads_during_deletes(plan: Planned) -> Terms | bool:
+    needs = ["settle.reads"] if plan.has("settle") else []
+    needs += ["cleanup.reads"] if plan.cleans_up and plan.ends_with_services else []
+    return bool(needs) and not plan.has("faults") and Terms(needs=needs)
 
 
-# Deprecated aliases
-floor = generator_overhead
-TIMES_SLOWER = SLOWDOWN_FACTOR
+@about("reads")
+def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
+    """Report list calls that failed or slowed down sharply while services were being created or deleted."""
+    idle_median = evidence.value("latency.response_time.p50")
+    for phase in (name for name in evidence.measurements if name != "steps" and evidence.get(f"{name}.reads")):
+        verb = "deleted" if "services_left" in tree_at(evidence.measurements, phase) else "created"
+        calls, median = (
+            evidence.format_count(f"{phase}.reads.calls", "list"),
+            evidence.value(f"{phase}.reads.response_time.p50"),
+        )
+        if errors := evidence.count(f"{phase}.reads.error_count"):
+            causes = format_counts(evidence.counts(f"{phase}.reads.errors"))
+            sentence = f"{errors} of {calls} failed while services were {verb}{causes}"
+            yield Finding(f"reads-failed-{phase}", "note" if evidence.get("faults.faults") else "problem", sentence)
+        elif median and median > max(SLOW_READ, SLOWDOWN_FACTOR * (idle_median or 0.0)):
+            when_idle = f", and {number(idle_median)} ms in the latency phase" if idle_median else ""
+            yield Finding(
+                f"reads-slow-{phase}",
+                "warning",
+                f"ListServices took {number(median)} ms (median) while services were {verb}{when_idle}",
+            )
+
+
+CHECKS = {
+    **dict.fromkeys(("api-latency-p50", "write-latency-p50"), Check(_has_constant_rate)),
+    **dict.fromkeys(("api-latency-p99", "write-latency-p99"), Check(_tail_terms)),
+    "list-average": Check(_lists_services),
+    "request-rate": Check(lambda plan: plan.has("throughput")),
+    **dict.fromkeys(("reads-during-delete-p50", "reads-during-delete-p99"), Check(_reads_during_deletes)),
+}

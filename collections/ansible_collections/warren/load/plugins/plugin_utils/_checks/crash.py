@@ -1,0 +1,141 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The family `crash`: processes that end, and what they logged."""
+
+from __future__ import annotations
+
+import typing as t
+from collections import Counter
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.log_lines import ANY_MANAGER
+from ansible_collections.warren.load.plugins.module_utils.objectives.cause_evidence import Miss
+from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import CONNECTION_ERRORS, FAULT
+from ansible_collections.warren.load.plugins.module_utils.units import pluralize
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence, Finding, about
+from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
+from ansible_collections.warren.load.plugins.plugin_utils.results.fault_exits import own_exits
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    count_at,
+    lookup,
+    rows_at,
+    text_at,
+    texts_at,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Terms
+
+from .base import Check
+from .planned import Planned, process_terms, with_needs
+
+
+def _crash_terms(plan: Planned) -> Terms | bool:
+    return with_needs(process_terms(plan), "resources.crashed" if plan.has("faults") else "resources.ended")
+
+
+@about("crash")
+def crashes(evidence: Evidence) -> Iterator[Finding]:
+    failed_restarts = {fault["target"] for fault in evidence.table("faults.faults") if lookup(fault, "evidence.crash")}
+    for row in evidence.processes("managers", "workers"):
+        if row.get("name") in failed_restarts:
+            continue  # failover.py reports it
+        restarts, ended = own_exits(row, evidence.measurements)
+        stack = texts_at(row, "log.crash")
+        because = f"{stack[0]}{', in ' if stack[1:] else ''}{', called by '.join(stack[1:])}." if stack else ""
+        details, advice = [*stack[:1], *start_crashes.frames(stack)], start_crashes.advice(stack)
+        if not stack:
+            details = [f"its log says: {line}" for line in texts_at(row, "log.last_lines")]
+        if place := text_at(row, "log.place"):
+            details.append(f"Its log is {place}.")
+        verb = "crashed" if stack else "exited"
+        if restarts:
+            times = "once" if restarts == 1 else f"{restarts} times"
+            yield Finding(
+                "process-restarted",
+                "problem",
+                f"{row.get('name')} {verb} and was restarted {times}",
+                because,
+                objective="process-stability",
+                details=details,
+                advice=advice,
+            )
+        if ended:
+            yield Finding(
+                "process-ended",
+                "problem",
+                f"{row.get('name')} {verb} during the run",
+                because,
+                objective="process-stability",
+                details=details,
+                advice=advice,
+            )
+
+
+class _Lines(t.NamedTuple):
+    process: str
+    total: int
+    first: str
+    expected: bool = False
+
+
+def _errors(row: Measurements, evidence: Evidence) -> Iterator[_Lines]:
+    """Split a process's errors into those that a fault explains, because it hit one end of a connection, and others.
+
+    Errors are matched with a fault by node and not by time, because Warren prints some errors without a timestamp.
+    """
+    name, groups = text_at(row, "name"), rows_at(row, "log.error_groups")
+    if not groups:
+        yield _Lines(name, count_at(row, "log.error") or 0, text_at(row, "log.first_error"))
+    fault_facts = {
+        "nodes": [fault.get("target") for fault in evidence.table("faults.faults") if fault.get("kind") != "clock_step"]
+    }
+    managers = rows_at(evidence.environment, "managers")
+    for group in groups:
+        peers = [
+            text_at(manager, "name")
+            for manager in managers
+            if group["peer"] in (ANY_MANAGER, manager.get("raft_address"))
+        ]
+        connection_ends = [Miss(CONNECTION_ERRORS, nodes=frozenset({node})) for node in (name, *peers) if group["peer"]]
+        expected = any(evidence.causes.explains(FAULT, end, fault_facts) for end in connection_ends)
+        yield _Lines(name, count_at(group, "count") or 0, text_at(group, "first"), expected)
+
+
+def _log_finding(kind: str, severity: str, noun: str, groups: list[_Lines], because: str = "") -> Iterator[Finding]:
+    """Yield one finding for all these log lines, which quotes the process that logged the most."""
+    totals = sum((Counter({lines.process: lines.total}) for lines in groups), Counter[str]())
+    for name, top_count in totals.most_common(1):
+        amount, first_line = (
+            pluralize(totals.total(), noun),
+            next((lines.first for lines in groups if lines.process == name), ""),
+        )
+        lead_in = f"{name} logged {amount}; the first was"
+        if len(totals) > 1:
+            lead_in = f"{len(totals)} processes logged {amount}; {name} logged the most ({top_count}), starting with"
+        yield Finding(f"log-{kind}", severity, f"{lead_in}: {first_line}", because)
+
+
+@about("crash")
+def logs(evidence: Evidence) -> Iterator[Finding]:
+    reason = "The manager tried to write while it was not the leader."
+    explained = sum(count_at(row, "count") or 0 for row in evidence.table("failed_starts.reasons") if row["processes"])
+    errors = [lines for row in evidence.processes() for lines in _errors(row, evidence)]
+    unexpected = [lines for lines in errors if not lines.expected]
+    severity = "warning" if sum(lines.total for lines in unexpected) > explained else "note"
+    yield from _log_finding("error", severity, "error", unexpected)
+    expected = [lines for lines in errors if lines.expected]
+    yield from _log_finding("fault", "note", "connection error", expected, "That is expected of the fault.")
+    for level, noun, because in (("warning", "warning", ""), ("refused", "refused write", reason)):
+        groups = [
+            _Lines(text_at(row, "name"), count_at(row, f"log.{level}") or 0, text_at(row, f"log.first_{level}"))
+            for row in evidence.processes()
+        ]
+        yield from _log_finding(level, "note", noun, groups, because)
+    if journaled := [row for row in evidence.processes() if str(lookup(row, "log.place")).startswith("journalctl ")]:
+        pointer = f"For {journaled[0].get('name')}, see {lookup(journaled[0], 'log.place')}"
+        yield Finding(
+            "log-journal", "note", f"The sampler read {pluralize(len(journaled), 'log')} from the journal. {pointer}"
+        )
+
+
+CHECKS = {"process-stability": Check(_crash_terms)}
