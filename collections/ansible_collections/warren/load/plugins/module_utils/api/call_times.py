@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Count and time the calls of each RPC. PRIVATE to the collection.
 
-The counts are nested dictionaries of integers, so that those of several steps and processes can be added up.
+The counts are plain data, so that those of several steps and processes can be added up.
 """
 
 from __future__ import annotations
@@ -36,6 +36,14 @@ MIN_LATENCY_MS = 1e-3  # minimum recorded latency in ms; faster calls are rounde
 MAX_ERROR_MESSAGES = 10  # maximum number of distinct error messages per RPC
 
 
+class Timeout(t.TypedDict):
+    """A call that hung or timed out although the leader stayed. Times are Unix times."""
+
+    error: str
+    sent: float
+    failed: float
+
+
 class Counts(t.TypedDict):
     """The latencies and error counts of one RPC's calls.
 
@@ -44,7 +52,8 @@ class Counts(t.TypedDict):
     every retry. Errors that a test phase reports itself are not included in ``refused``. ``wrong`` counts the
     incorrect replies, keyed by a description of what was wrong. ``revived`` counts the retired records that were gone
     from one reply and back in a later one. ``from_handler`` counts the failures that are Warren's fault unless the
-    cluster was disturbed. ``checks`` has the same counts for the calls of unmeasured(), if Warren refused any.
+    cluster was disturbed, and ``timeouts`` lists those that are its fault unless it was overloaded. ``checks`` has the
+    same counts for the calls of unmeasured(), if any of their failures may be Warren's fault.
     """
 
     answered: dict[str, int]
@@ -53,6 +62,7 @@ class Counts(t.TypedDict):
     from_handler: dict[str, int]
     wrong: dict[str, int]
     revived: int
+    timeouts: t.NotRequired[list[Timeout]]
     checks: t.NotRequired[Counts]
 
 
@@ -64,6 +74,7 @@ class CallTimes:
         self._failed: dict[str, Counter[str]] = defaultdict(Counter)
         self._refused: dict[str, Counter[str]] = defaultdict(Counter)
         self._wrong: dict[str, Counter[str]] = defaultdict(Counter)
+        self._timeouts: dict[str, list[Timeout]] = defaultdict(list)
         self.revived: set[str] = set()  # the ids of container records
         self.checks: CallTimes | None = None
 
@@ -97,6 +108,11 @@ class CallTimes:
         for text, count in errors.items():
             _count_message(self._refused[method], text, count)
 
+    def add_timeout(self, error: WarrenError) -> None:
+        """Record that no change of leader explains a timeout, which has already been counted as a failure."""
+        sent, failed = error.span
+        self._timeouts[error.method].append({"error": str(without_ids(str(error))), "sent": sent, "failed": failed})
+
     def add_wrong(self, method: str, defect: str) -> None:
         """Record that the reply to an earlier call has turned out to be wrong."""
         _count_message(self._wrong[method], defect, 1)
@@ -105,12 +121,12 @@ class CallTimes:
         counts = {method: self._counts_of(method) for method in sorted({*self._answered, *self._failed})}
         of_checks = self.checks.counts() if self.checks else {}
         for method, check_counts in of_checks.items():
-            if check_counts["refused"] or check_counts["from_handler"]:
+            if check_counts["refused"] or check_counts["from_handler"] or "timeouts" in check_counts:
                 counts.setdefault(method, self._counts_of(method))["checks"] = check_counts
         return counts
 
     def _counts_of(self, method: str) -> Counts:
-        return {
+        counts: Counts = {
             "answered": {str(bucket): count for bucket, count in self._answered[method].items()},
             "failed": {str(text): count for text, count in self._failed[method].items()},
             "from_handler": having(FROM_HANDLER, self._failed[method]),
@@ -118,6 +134,9 @@ class CallTimes:
             "wrong": dict(self._wrong[method]),
             "revived": len(self.revived) if method == "ListContainers" else 0,
         }
+        if timeouts := self._timeouts.get(method):
+            counts["timeouts"] = list(timeouts)
+        return counts
 
 
 _current: contextvars.ContextVar[CallTimes | None] = contextvars.ContextVar("call_times", default=None)
@@ -135,7 +154,7 @@ def recording(times: CallTimes | None = None) -> Iterator[CallTimes]:
 
 
 def unmeasured() -> contextlib.AbstractContextManager[CallTimes]:
-    """Keep the valid calls of a check apart from the load's. Only their refusals are reported."""
+    """Keep the valid calls of a check apart from the load's. Only their failures are reported."""
     outer = current()
     outer.checks = outer.checks or CallTimes()
     return recording(outer.checks)
@@ -153,7 +172,9 @@ def timing(method: str) -> Iterator[None]:
     try:
         yield
     except WarrenError as error:
-        current().add(method, time.monotonic() - started, error)
+        seconds, now = time.monotonic() - started, time.time()
+        error.span = now - seconds, now
+        current().add(method, seconds, error)
         raise
     current().add(method, time.monotonic() - started)
 

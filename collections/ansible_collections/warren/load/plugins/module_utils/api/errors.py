@@ -39,7 +39,8 @@ class WarrenError(Exception):
     """A call to Warren failed.
 
     ``code`` is the name of the gRPC status code, such as UNKNOWN. ``details`` is the server's error text, ``method`` is
-    the canonical RPC name (empty if no RPC was made), and ``attempts`` is how many times the call was sent.
+    the canonical RPC name (empty if no RPC was made), and ``attempts`` is how many times the call was sent. ``span``
+    has the Unix times at which the call was sent and failed, if it was timed.
     """
 
     def __init__(self, details: str, code: str = "UNKNOWN", method: str = "") -> None:
@@ -48,6 +49,7 @@ class WarrenError(Exception):
         self.details = details
         self.method = method
         self.attempts = 1
+        self.span = (0.0, 0.0)
 
     def __str__(self) -> str:
         call = f"{self.method}: " if self.method else ""
@@ -152,6 +154,7 @@ _UNKNOWN_OUTCOME = re.compile(
 # A follower that forwards a call wraps the status of that call, or reports its own failure to reach the leader.
 _FORWARDING = re.compile(r"(?<![\w\"'/-])(leader|(forward|relay)(ing|ed)?)(?![\w\"/-])", re.IGNORECASE)
 _WRAPPED = re.compile(r"(.*?)rpc error: code = (\w+) desc = (.*)")
+_TIMED_OUT = re.compile(r"timed out|timeout|deadline exceeded", re.IGNORECASE)
 _BROKEN = re.compile(r"\beof\b|connection (refused|reset|closed)|broken pipe|i/o timeout|context (deadline|cancel)")
 # gRPC error texts that mean the connection broke during a call, or a proxy could not reach its backend.
 _RESET = "rst_stream"
@@ -327,6 +330,16 @@ def outcome_is_unknown(error: WarrenError) -> bool:
 def is_transient(error: WarrenError) -> bool:
     """Return whether retrying a read that failed with ``error`` may succeed. For writes, see outcome_is_unknown()."""
     return isinstance(error, (Unreachable, DeadlineExceeded, OutcomeUnknown, NoLeader, NotLeader))
+
+
+def is_timeout(error: WarrenError) -> bool:
+    """Return whether a transient error says that our deadline passed, or one of Warren's own."""
+    return isinstance(error, DeadlineExceeded) or (is_transient(error) and bool(_TIMED_OUT.search(error.details)))
+
+
+def shows_election(error: WarrenError) -> bool:
+    """Return whether an error says that the manager does not lead, or no longer does."""
+    return isinstance(error, (NoLeader, NotLeader)) or (is_transient(error) and "leadership" in error.details.lower())
 
 
 class ErrorText(str):

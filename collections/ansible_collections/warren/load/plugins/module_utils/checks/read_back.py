@@ -4,7 +4,8 @@
 """Take canaries through their scripts, and read each back after every write.
 
 That finds a manager that answers before it commits, serves stale records, drops fields, or loses one of two writes
-that overlap. The list must be right after the creates and after the changes.
+that overlap. The list must be right after the creates and after the changes. A call that hangs or times out has
+failed, unless the leader changed.
 """
 
 from __future__ import annotations
@@ -16,7 +17,12 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
-from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.errors import (
+    NotFound,
+    WarrenError,
+    is_timeout,
+    shows_election,
+)
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_canary_name
 from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 
@@ -73,7 +79,8 @@ class _Lifecycles:
         self.writer = Writer(reporter)
         self.readings = readings.Readings(cluster, leader, self.writer)
         self.names: dict[int, str] = {}  # of the canaries whose script can go on, by number
-        self.foreign_ids: set[str] = set()  # ids under which Warren has also returned another name
+        self._confirmed_ids: set[str] = set()  # ids that a read has shown under their canary's name
+        self._foreign_ids: set[str] = set()  # ids that any reply has shown under another name
         self.errors: list[WarrenError] = []
         self.counts: Counter[str] = Counter()
         self._changed: set[int] = set()
@@ -141,15 +148,16 @@ class _Lifecycles:
         return await self._read(script)
 
     async def _race(self, script: Script) -> ServiceRecord | None:
-        """Send two writes at once, and return the record that is read back. Warren may refuse one of them."""
+        """Send two writes at once, and return the record that is read back. Warren may refuse one, but must answer."""
         field, other_field = script.random.sample([NEW_IMAGE, NEW_ENV], 2)
         rivals = [(UPDATE, field), (UPDATE, other_field) if script.race == TWO_UPDATES else (DELETE, "")]
         script.random.shuffle(rivals)
         with call_times.recording():
             replies = await asyncio.gather(*(self._send(script, *rival) for rival in rivals))
-        if ACKNOWLEDGED not in (reply.outcome for reply in replies):
-            errors = [reply.error for reply in replies if reply.error]
-            error = next((error for error in errors if not isinstance(error, NotFound)), errors[0])
+        errors = [reply.error for reply in replies if reply.error]
+        both_failed = ACKNOWLEDGED not in (reply.outcome for reply in replies)
+        if both_failed or any(map(is_timeout, errors)):
+            error = min(errors, key=lambda error: (not is_timeout(error), isinstance(error, NotFound)))
             call_times.current().add_failure(error.method, error)
             raise error
         record = await self._read(script)
@@ -161,15 +169,17 @@ class _Lifecycles:
         name, sent = self.names[script.number], self.writer.now()
         fields = self._fields(script, kind, field)
         service_id = "" if kind == CREATE else self._service(script).id
+        if kind != CREATE and not self._is_ours(service_id):
+            raise _Abandoned
         reply = await self.writer.send(self._leader.call, kind, name, fields, service_id)
         if reply.record is not None:
             service = self._service(script)
             wrong = service.contradiction(reply.record, sent, self.writer.now())
-            if unwritten := list(differences(reply.record, fields)):
+            if unwritten := list(differences(reply.record, {"name": name, **fields})):
                 write = next(write for write in service.writes if write.fields is fields)
                 wrong = Contradiction(-math.inf, math.inf, write, unwritten)
             self.readings.add(RPCS[kind], service, reply.record, wrong)
-            self._require_ours(service, reply.record)
+            self._note_name(service, reply.record, is_read=False)
         return reply
 
     def _fields(self, script: Script, kind: str, field: str) -> Fields:
@@ -184,17 +194,28 @@ class _Lifecycles:
 
     async def _read(self, script: Script) -> ServiceRecord | None:
         service = self._service(script)
+        if not service.id:
+            raise _Abandoned
         record = await self.readings.get(service)
-        self._require_ours(service, record)
+        self._note_name(service, record, is_read=True)
+        if service.id in self._foreign_ids:
+            raise _Abandoned
         if script.number % BY_NAME == 0:
             await self.readings.get(service, "name")
         return record
 
-    def _require_ours(self, service: Service, record: ServiceRecord | None) -> None:
-        if record is not None and record.name != service.name and record.id == service.id:
-            self.foreign_ids.add(service.id)
-        if not service.id or service.id in self.foreign_ids:
-            raise _Abandoned
+    def _note_name(self, service: Service, record: ServiceRecord | None, *, is_read: bool) -> None:
+        """Note under which name a reply has shown the canary's id."""
+        if record is None or record.id != service.id:
+            return
+        if record.name != service.name:
+            self._foreign_ids.add(service.id)
+        elif is_read:
+            self._confirmed_ids.add(service.id)
+
+    def _is_ours(self, service_id: str) -> bool:
+        """Return whether an id may be written to. The reply to a create alone does not prove that."""
+        return service_id in self._confirmed_ids and service_id not in self._foreign_ids
 
     async def _check_list(self) -> int:
         """Check every canary against one list, which counts as one reply. Return how many it must have."""
@@ -203,6 +224,8 @@ class _Lifecycles:
         sent = self.writer.now()
         records = {record.id: record for record in (await self._leader.call("ListServices")).services}
         method, answered = f"ListServices ({pluralize(len(records), 'service')})", self.writer.now()
+        for service in self.writer.ledger.by_id.values():
+            self._note_name(service, records.get(service.id), is_read=True)
         for service in self.writer.ledger.by_id.values():
             record = records.get(service.id)
             if wrong := service.contradiction(record, sent, answered):
@@ -213,12 +236,12 @@ class _Lifecycles:
         return len(self.names)
 
     def undeleted(self) -> dict[str, str]:
-        """Return the names of our canaries that may still exist, by id."""
+        """Return the names of the canaries that may still exist, by id, as far as those ids are known to be ours."""
         services = self.writer.ledger.by_id.values()
         return {
             service.id: service.name
             for service in services
-            if service.deleted == math.inf and service.id not in self.foreign_ids
+            if service.deleted == math.inf and self._is_ours(service.id)
         }
 
 
@@ -248,12 +271,14 @@ async def check(
         with call_times.unmeasured():
             try:
                 _name, leader = await cluster.leader(LEADER_TIMEOUT)
+                leader_id = (await leader.call("GetClusterInfo")).leader_id
             except WarrenError as error:
                 reporter.problems.append(f"no create was read back ({error})")
                 break
             lifecycles = _Lifecycles(cluster, leader, run_id, reporter, own_cluster=own_cluster)
             scripts = list(canaries.scripts(count, seed))
             attempts.append(await _attempt(lifecycles, scripts, LONG_LIST_SECONDS if long_list else CREATE_SECONDS))
+            await _count_timeouts(cluster, leader_id, lifecycles.errors)
         removed = await canaries.remove(cluster, run_id, reporter, lifecycles.undeleted())
     return _summary(attempts, count if long_list else 0, reporter, removed=removed)
 
@@ -270,6 +295,17 @@ async def _attempt(lifecycles: _Lifecycles, scripts: list[Script], create_second
     except WarrenError as error:
         lifecycles.errors.append(error)
     return _Attempt(lifecycles, led_after, led_before and not led_after)
+
+
+async def _count_timeouts(cluster: Cluster, leader_id: str, errors: list[WarrenError]) -> None:
+    """Hold the timeouts among ``errors`` against Warren, unless an error or a manager shows that the leader changed."""
+    timeouts = list(filter(is_timeout, errors))
+    if not timeouts or any(map(shows_election, errors)):
+        return
+    infos = await asyncio.gather(*map(cluster.info, cluster.managers), return_exceptions=True)
+    if all(isinstance(info, BaseException) or info.leader_id == leader_id for info in infos):
+        for error in timeouts:
+            call_times.current().add_timeout(error)
 
 
 def _summary(attempts: list[_Attempt], min_listed: int, reporter: Reporter, *, removed: bool) -> Summary:

@@ -53,7 +53,7 @@ class Writer:
     async def send(
         self, call: Call, kind: str, name: str, fields: Fields, service_id: str = "", manager: str = ""
     ) -> Reply:
-        """Send one write. A new service gets its id only if the reply has its name, so no other is ever written to."""
+        """Send one write. A new service gets the reply's id if the reply has its name. Read it before using it."""
         method = RPCS[kind]
         request = message(METHODS[method].request)(**fields, **({} if kind == CREATE else {"id": service_id}))
         key = self.begin(kind, name, fields, service_id, manager)

@@ -108,6 +108,7 @@ CAUSES = (
     Cause("starved cleanup", ("cleanup.containers_left",)),
     Cause("starved loss", ("loss.missing",)),
     Cause("starved probe", ("probe.writes.outages",)),
+    Cause("starved rpcs", ("rpcs.refused",)),
     # One miss as the cause of another, by its objective or its family.
     Cause("missed crash", (PHASE, UNDECIDED)),
     Cause("missed crash", _NEED_THE_API, (ev.unless(ev.hit_only_workers),)),

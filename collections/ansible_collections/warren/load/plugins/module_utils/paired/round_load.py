@@ -227,9 +227,10 @@ class Load:
     async def read_back(self, side: Side) -> None:
         """Read some writes back. A faster side gets more of them, so nothing may be measured meanwhile."""
         if count := self._spec.get("read_back"):
-            self._read_back[side.name] = await read_back.check(
-                side.cluster, side.run_id, side.reporter, count, self._spec["seed"]
-            )
+            with call_times.recording(self._times.setdefault(side.name, call_times.CallTimes())):
+                self._read_back[side.name] = await read_back.check(
+                    side.cluster, side.run_id, side.reporter, count, self._spec["seed"]
+                )
 
     async def check(self, side: Side) -> Tree:
         """Check a side's writes, replies and invariants, as far as the round got. Return a step's record of that."""

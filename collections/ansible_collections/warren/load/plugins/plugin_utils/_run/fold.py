@@ -116,7 +116,11 @@ def fold(
         "cost": _cost(fold_input) | observations.cost,
         "hollow": {name: value for name, value in observations.hollow.items() if name != "rpcs"},
         "rpcs": rpcs.rpc_totals(
-            records.values(), observations.hollow, faults=bool(observations.fault_target), strict=not disturbed
+            records.values(),
+            observations.hollow,
+            faults=bool(observations.fault_target),
+            strict=not disturbed,
+            search="capacity" in results,
         ),
         "invariants": invariants.invariant_metrics(records.values(), measurements),
         "agreement": agreement.agreement_metrics(records.values()),

@@ -90,7 +90,9 @@ def shortages_by_phase(measurements: Measurements) -> dict[str, str]:
 
 
 def _unfinished_phase_span(phase: Measurements) -> cpu_waits.Span | None:
-    """Return the (start, end) of a phase that left work unfinished, or of a write outage that did not end."""
+    """Return the (start, end) of a phase that left work unfinished, an unending write outage, or hung calls."""
+    if waited := tree_at(phase, "waited"):
+        return require(waited, "start"), require(waited, "end")
     start, end, duration = phase.get("started", phase.get("first_delete")), phase.get("ended"), phase.get("duration")
     for outage in rows_at(phase, "writes.outages"):
         if outage["end"] is None:

@@ -15,10 +15,11 @@ from ansible_collections.warren.load.plugins.module_utils.api.schema import METH
 from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import nearest_rank
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import PERCENTILES, has_enough_samples
 
-from .measurement import counts_at, tree_at
+from .measurement import counts_at, require, rows_at, text_at, tree_at
 from .model import Measurements
 
 GENERATOR, WORKERS, CHECKS = "generator", "hollow workers", "checks"
+MIN_WAIT = 1.0  # a call that reports a timeout after fewer seconds has not waited for a CPU
 
 
 class RpcRow(t.TypedDict):
@@ -37,12 +38,15 @@ class RpcRow(t.TypedDict):
 
 
 def rpc_totals(
-    records: Iterable[object], hollow: Measurements, *, faults: bool = False, strict: bool = False
+    records: Iterable[object], hollow: Measurements, *, faults: bool = False, strict: bool = False, search: bool = False
 ) -> Measurements:
     """Return a row for each RPC and caller, and the number of refused calls. Return {} if no call was counted.
 
     With ``strict``, the statuses INTERNAL and UNAVAILABLE also count as refusals, except for transport failures.
     The checks make their calls outside of faults, so ``strict`` always applies to those.
+
+    Their timeouts count as refusals too, unless ``faults`` or a capacity ``search`` overloaded the cluster on purpose.
+    If all refused calls are timeouts after a wait, ``waited`` has the Unix times between which they waited.
     """
     callers = {GENERATOR: [tree_at(record, "rpcs") for record in records], WORKERS: [tree_at(hollow, "rpcs")]}
     rows = [row for caller, tables in callers.items() for row in _rows(caller, tables, strict=strict)]
@@ -50,18 +54,27 @@ def rpc_totals(
         # In a run without faults, do not count refused creates here, because another objective already covers them.
         if row["method"] == "CreateService" and not faults:
             row["refused"] = 0
-    of_checks = [
+    of_checks: list[Measurements] = [
         {method: tree_at(counts, "checks") for method, counts in table.items()} for table in callers[GENERATOR]
     ]
-    rows += _rows(CHECKS, t.cast("list[Measurements]", of_checks), strict=True)
+    rows += _rows(CHECKS, of_checks, strict=True, with_timeouts=not (faults or search))
     refused_rows = [row for row in rows if row["refused"]]
     refused: Measurements = {"value": sum(row["refused"] for row in refused_rows), "unit": "calls"}
     if refused_rows:
         refused["example"] = next(iter(refused_rows[0]["errors"]))
-    return {"rows": rows, "refused": refused} if rows else {}
+    totals: Measurements = {"rows": rows, "refused": refused}
+    timeouts = [] if faults or search else [call for method in METHODS for call in _timeouts(of_checks, method)]
+    spans = [(require(call, "sent"), require(call, "failed")) for call in timeouts]
+    if spans and sum(end - start >= MIN_WAIT for start, end in spans) == refused["value"]:
+        totals["waited"] = {"start": min(start for start, _end in spans), "end": max(end for _start, end in spans)}
+    return totals if rows else {}
 
 
-def _rows(caller: str, tables: list[Measurements], *, strict: bool) -> Iterable[RpcRow]:
+def _timeouts(tables: list[Measurements], method: str) -> list[Measurements]:
+    return [call for table in tables for call in rows_at(table, f"{method}.timeouts")]
+
+
+def _rows(caller: str, tables: list[Measurements], *, strict: bool, with_timeouts: bool = False) -> Iterable[RpcRow]:
     for method in sorted({name for table in tables for name in table if name in METHODS}):
         answered, failed, refused = (
             sum((Counter(counts_at(table, f"{method}.{key}")) for table in tables), Counter[str]())
@@ -72,6 +85,8 @@ def _rows(caller: str, tables: list[Measurements], *, strict: bool) -> Iterable[
             continue
         if strict:
             refused |= sum((_handler_errors(tree_at(table, method)) for table in tables), Counter[str]())
+        if with_timeouts:
+            refused |= Counter(text_at(call, "error") for call in _timeouts(tables, method))
         has_p99 = has_enough_samples(answered_count, PERCENTILES["p99"])
         yield {
             "method": method,

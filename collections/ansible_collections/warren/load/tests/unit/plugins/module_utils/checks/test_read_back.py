@@ -6,6 +6,7 @@ from __future__ import annotations
 import asyncio
 import itertools
 import re
+import time
 from collections import Counter, defaultdict
 
 import pytest
@@ -15,9 +16,15 @@ from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dia
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_canary_name, new_run_id
 from ansible_collections.warren.load.plugins.module_utils.engine import loop
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.phases import cleanup
+from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
+from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
+from ansible_collections.warren.load.plugins.plugin_utils.results.cpu_shortage import mark_cpu_shortages
 from ansible_collections.warren.load.plugins.plugin_utils.results.defects import observe, signs
 from ansible_collections.warren.load.plugins.plugin_utils.results.rpcs import rpc_totals
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps
+from ansible_collections.warren.load.tests.confusion.worlds import rows
 from ansible_collections.warren.load.tests.support import replicated_warren
 from ansible_collections.warren.load.tests.support.replicated_warren import Managers, status
 from ansible_collections.warren.load.tests.support.virtual_clock import VirtualClock
@@ -47,7 +54,8 @@ def clean_up(tmp_path, monkeypatch):
             with Reporter(tmp_path, "cleanup", 120, stop) as reporter, call_times.recording() as calls:
                 found = await cleanup.run(cluster, cleanup.Options(RUN_ID, **{"_read_back": 200} | options), reporter)
             assert not calls.counts().get("CreateService", {}).get("answered")
-            found["refused"] = rpc_totals([{"rpcs": calls.counts()}], {})["refused"]["value"]
+            found["rpcs"] = calls.counts()
+            found["refused"] = rpc_totals([found], {})["refused"]["value"]
             found["defect"] = observe({"defect_signs": signs([{"measurements": found}])}, {}, [])["lost-updates"]
             return found, reporter.problems
 
@@ -135,6 +143,143 @@ def test_a_service_of_the_user_that_a_create_returns_is_left_alone(clean_up, mix
     assert managers.services == {"shop": SHOP}
     assert replies["wrong"] > 0
     assert "secret" not in str(replies)
+
+
+@pytest.mark.parametrize("code", ["UNKNOWN", "NOT_FOUND"])
+def test_an_id_that_only_a_create_gave_is_never_written_to(clean_up, code):
+    class Confused(Managers):
+        async def answer(self, manager, method, request):
+            if method == "GetService" and request.id == "shop":
+                raise status(code, "no")
+            if method in ("UpdateService", "DeleteService"):
+                written.add(request.id)
+            reply = await super().answer(manager, method, request)
+            is_mixed_up = method == "CreateService" and reply["service"]["id"] == "s3"
+            return {"service": reply["service"] | {"id": "shop"}} if is_mixed_up else reply
+
+    managers, written = Confused(), set()
+    managers.apply("shop", SHOP)
+    clean_up(managers, _read_back=12)
+    assert (managers.services, "shop" in written) == ({"shop": SHOP}, False)
+
+
+@pytest.mark.parametrize("confused", ["CreateService", "UpdateService", "GetService", "ListServices"])
+def test_only_the_name_of_another_service_is_kept(clean_up, tmp_path, confused):
+    shop = SHOP | {"image": "hunter2", "env": {"HUNTER2": ""}, "health_check": {"exec": {"command": ["-pHunter2"]}}}
+
+    class Confused(Managers):
+        async def answer(self, manager, method, request):
+            reply = await super().answer(manager, method, request)
+            if method != confused:
+                return reply
+            if "service" in reply:
+                return {"service": shop | {"id": reply["service"]["id"]}}
+            return {"services": [shop | {"id": service["id"]} for service in reply["services"]]}
+
+    kept = str(clean_up(Confused(), _read_back=12)) + (tmp_path / "journal.jsonl").read_text()
+    assert "name 'shop' instead of" in kept
+    assert "hunter2" not in kept.lower()
+
+
+ENQUEUE = ("UNKNOWN", "failed to apply command: timed out enqueuing operation")
+DEADLINE = ("DEADLINE_EXCEEDED", "Deadline Exceeded")
+
+
+class TimingOut(Managers):
+    """The second call of ``method`` fails after ``seconds``."""
+
+    def __init__(self, method, error, seconds=10.0, successor="m1"):
+        super().__init__()
+        self.method, self.error, self.seconds, self.successor = method, error, seconds, successor
+        self.calls = 0
+
+    async def answer(self, manager, method, request):
+        self.calls += method == self.method
+        if method == self.method and self.calls == 2:
+            await asyncio.sleep(self.seconds)
+            self.leader = self.successor
+            raise status(*self.error)
+        return await super().answer(manager, method, request)
+
+
+@pytest.mark.parametrize("endpoint", [None, "127.0.0.9:80"])
+@pytest.mark.parametrize("error", [ENQUEUE, DEADLINE])
+@pytest.mark.parametrize("method", ["CreateService", "UpdateService", "GetService", "DeleteService"])
+def test_a_call_that_times_out_has_failed(clean_up, method, error, endpoint):
+    found, _problems = clean_up(TimingOut(method, error), endpoint, _read_back=12)
+    assert found["refused"] == 1
+    assert found["rpcs"][method]["checks"]["failed"] == {f"{method}: {error[1]} ({error[0]})": 1}
+
+
+def test_a_write_that_hangs_beside_an_acknowledged_one_has_failed(clean_up):
+    class Deadlocking(Locked):
+        async def answer(self, manager, method, request):
+            if method in ("UpdateService", "DeleteService") and self.locks[request.id].locked():
+                await asyncio.sleep(10)
+                raise status(*DEADLINE)
+            return await super().answer(manager, method, request)
+
+    assert clean_up(Deadlocking(), _read_back=4)[0]["refused"] == 3
+
+
+@pytest.mark.parametrize(
+    ("error", "successor"),
+    [(DEADLINE, "m2"), (("UNKNOWN", "leadership lost while committing log"), "m1")],
+)
+def test_a_change_of_leader_excuses_a_call_without_an_answer(clean_up, error, successor):
+    assert clean_up(TimingOut("UpdateService", error, successor=successor), _read_back=12)[0]["refused"] == 0
+
+
+@pytest.mark.parametrize(
+    ("seconds", "wait", "seen", "verdict"),
+    [
+        (10, 0.0, {}, "fail"),
+        (10, 0.9, {}, "invalid"),
+        (0, 0.9, {}, "fail"),
+        (10, 0.0, {"fault_target": "manager"}, "pass"),
+    ],
+    ids=["idle host", "starved manager", "an error at once", "after a fault"],
+)
+def test_the_verdict_on_a_timeout(clean_up, seconds, wait, seen, verdict):
+    began = time.time() - 5
+    found, _problems = clean_up(TimingOut("UpdateService", ENQUEUE, seconds), _read_back=12)
+    waits = " ".join(f"{began + second}:{1000 * wait * second}" for second in range(60))
+    resources = {"managers": [{"name": "m1", "host": "m1", "cpu_wait": waits}]}
+    measurements = fold([], {"cleanup": {"rpcs": found["rpcs"]}}, {}, Observations(**seen))["measurements"]
+    judged = judge(mark_cpu_shortages(measurements, resources, {}), {}, rows(), scale="small")["judgements"]
+    assert next(row["verdict"] for row in judged if row["id"] == "calls-refused") == verdict
+
+
+def test_a_capacity_search_excuses_a_timeout(clean_up):
+    found, _problems = clean_up(TimingOut("UpdateService", DEADLINE), _read_back=12)
+    records = {"capacity": {}, "cleanup": {"rpcs": found["rpcs"]}}
+    assert fold(built_in_steps("capacity"), records, {})["measurements"]["rpcs"]["refused"]["value"] == 0
+
+
+def test_a_stale_read_by_name_is_not_judged_behind_a_balancer(clean_up):
+    class KeepingNames(Managers):
+        """A name leads to the first service that had it."""
+
+        def __init__(self):
+            super().__init__()
+            self.first_ids = {}
+            self.last_versions = {}
+
+        def apply(self, service_id, service):
+            super().apply(service_id, service)
+            if service:
+                self.first_ids.setdefault(service["name"], service_id)
+                self.last_versions[service_id] = service
+
+        def find(self, request):
+            name = getattr(request, "name", "")
+            return self.last_versions[self.first_ids[name]] if name in self.first_ids else super().find(request)
+
+    on_the_leader = clean_up(KeepingNames(), _read_back=1)[0]["read_back"]["replies"]
+    assert any("GetService by name" in example for example in on_the_leader["examples"])
+    found, problems = clean_up(KeepingNames(), "127.0.0.9:80", _read_back=1)
+    assert found["read_back"]["replies"]["wrong"] == 0
+    assert problems[0].endswith("a follower may have answered")
 
 
 def test_a_slow_manager_gets_fewer_creates(clean_up):
