@@ -2,6 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 import asyncio
+import copy
 import json
 from types import SimpleNamespace
 
@@ -97,4 +98,5 @@ def test_writes_during_the_outage_belong_to_the_state(follow):
     ],
 )
 def test_result(follow, script, result):
-    assert follow(**script)["result"] == result
+    copied = {name: copy.copy(value) for name, value in script.items()}  # follow() consumes the replies
+    assert follow(**copied)["result"] == result
