@@ -38,6 +38,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.qualify import (
     parts,
     scorecard,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.qualify.part_results import read_part
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Report
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import PAGE
@@ -231,7 +232,7 @@ class ActionModule(ControllerAction):
             part_vars[name] = {**part_vars[name], "warren_load_cluster": isolation.cluster}
 
         def judge(attempt: Attempt) -> str:
-            return overall_verdict.outcome_text(overall_verdict.read_part(series, attempt))
+            return overall_verdict.outcome_text(read_part(series, attempt))
 
         with _launcher(SCENARIO, series, cluster, display, children, {}) as launcher:
             if has_leftovers:

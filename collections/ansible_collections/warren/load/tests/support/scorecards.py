@@ -14,7 +14,7 @@ import json
 import tarfile
 from unittest import mock
 
-from ansible_collections.warren.load.plugins.plugin_utils.qualify import overall_verdict, scorecard
+from ansible_collections.warren.load.plugins.plugin_utils.qualify import part_results, scorecard
 from ansible_collections.warren.load.plugins.plugin_utils.qualify.parts import Part, Qualification
 from ansible_collections.warren.load.plugins.plugin_utils.results import loader
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import Series
@@ -66,7 +66,7 @@ class Stored:
     def card(self):
         for name, path in self._paths.items():
             path.write_text(json.dumps(self.runs[name]))
-        with mock.patch.object(overall_verdict, "load", _load_once):
+        with mock.patch.object(part_results, "load", _load_once):
             return scorecard.report(self.series, self.plan)
 
     def row(self, name):

@@ -76,7 +76,7 @@ def test_code_for_hosts_imports_no_controller_code(graph):
     ("module", "most_files"),
     [
         ("_join_token", 50),
-        ("await_containers", 75),
+        ("await_containers", 76),
         ("cluster_info", 52),
         ("containers", 16),
         ("evidence", 29),

@@ -16,6 +16,7 @@ import math
 import typing as t
 from collections import Counter
 
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of
 from ansible_collections.warren.load.plugins.module_utils.units import pluralize, truncate_list
 
 from .container_history import History, Service
@@ -28,6 +29,7 @@ if t.TYPE_CHECKING:
     from .placement import Spread
 
 MOST_EXAMPLES = 3
+MAX_INDEXES = 50
 
 
 class Invariants(t.TypedDict):
@@ -42,6 +44,7 @@ class Invariants(t.TypedDict):
     containers_skipped: int
     creates_lost: int
     deletes_lost: int
+    changed_services: t.NotRequired[list[int]]
     examples: dict[str, list[str]]
 
 
@@ -62,6 +65,7 @@ def check(
     examples["containers"] = []
     drops: list[tuple[float, int]] = []
     skipped: list[Slot] = []
+    changed: list[str] = []
     for service_id, service in history.services.items():
         if service_id in history.writes[LOST] or service.failing:
             continue
@@ -80,11 +84,12 @@ def check(
                 skipped += [Slot(service.name, node) for node in spread.skipped(service_id) if service.containers]
         totals.update(changed=max(ended + moved, extra.total()), ended=ended, extra=extra.total(), moved=moved)
         if ended or extra or moved:
+            changed.append(service.name)
             examples["containers"].append(_describe(service, ended, moved, extra, spread))
     if skipped:
         examples["skipped"] = describe_skipped_nodes(skipped)
     saw_containers = any(service.containers for service in history.services.values() if not service.failing)
-    return {
+    result: Invariants = {
         "services": len(history.services),
         "containers_changed": totals["changed"] if saw_containers else None,
         "containers_ended": totals["ended"],
@@ -96,6 +101,14 @@ def check(
         "deletes_lost": len(history.writes[UNDELETED]),
         "examples": {kind: texts[:MOST_EXAMPLES] for kind, texts in examples.items()},
     }
+    if changed:
+        result["changed_services"] = indexes(changed)
+    return result
+
+
+def indexes(names: Iterable[str]) -> list[int]:
+    """Return the first indexes of these services. Unlike a name, an index is the same in every run."""
+    return sorted(map(index_of, names))[:MAX_INDEXES]
 
 
 def extra_containers(history: History, service: Service) -> Counter[str]:

@@ -10,9 +10,11 @@ step. That must wait until then, because a concurrent fault journals the changes
 
 from __future__ import annotations
 
+import dataclasses
 import math
 import time
 import typing as t
+from collections import defaultdict
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
@@ -20,7 +22,7 @@ from ansible_collections.warren.load.plugins.module_utils.common.retries import 
 from .container_history import History
 from .events import COMPARED
 from .fields import Difference, differences, fields_of
-from .invariants import MOST_EXAMPLES, extra_containers
+from .invariants import MOST_EXAMPLES, extra_containers, indexes
 from .ledger import Ledger
 
 if t.TYPE_CHECKING:
@@ -35,6 +37,7 @@ if t.TYPE_CHECKING:
     from .writes import Service
 
 _TIMESTAMPS = ("created_at", "updated_at")
+MAX_PROMPTING_PHASES = 2  # containers that change during more kinds of step than this would change without any
 
 
 class Harm(t.TypedDict):
@@ -51,6 +54,8 @@ class Harm(t.TypedDict):
 class SideEffects(t.TypedDict):
     harmed: int
     examples: list[Harm]
+    phase: str
+    prompted: list[int]  # the indexes of the harmed services, without those whose containers change by themselves
 
 
 class Baseline:
@@ -95,7 +100,42 @@ def by_step(events: Sequence[Mapping[str, t.Any]], nodes: Collection[str] | None
         return {}
     history = History(events, nodes)
     harms = {step["step"]: sorted(_harms(history, step), key=lambda harm: harm["written"]) for step in steps}
-    return {key: {"harmed": len(rows), "examples": rows[:MOST_EXAMPLES]} for key, rows in harms.items()}
+    restless = _restless_services(history, steps, harms)
+    effects: dict[str, SideEffects] = {}
+    for step in steps:
+        rows = harms[step["step"]]
+        prompted = (
+            harm["service"] for harm in rows if harm["gone"] or harm["fields"] or harm["service"] not in restless
+        )
+        effects[step["step"]] = {
+            "harmed": len(rows),
+            "examples": rows[:MOST_EXAMPLES],
+            "phase": step.get("phase", ""),
+            "prompted": indexes(prompted),
+        }
+    return effects
+
+
+def _restless_services(
+    history: History, steps: Sequence[Mapping[str, t.Any]], harms: Mapping[str, list[Harm]]
+) -> set[str]:
+    """Return the names of the services whose containers changed before the first step, or whatever the step."""
+    phases: dict[str, set[str]] = defaultdict(set)
+    for step in steps:
+        for harm in harms[step["step"]]:
+            phases[harm["service"]].add(step.get("phase", ""))
+    restless = {name for name, harming in phases.items() if len(harming) > MAX_PROMPTING_PHASES}
+    first_step = min(step["since"] for step in steps)
+    for service in history.services.values():
+        earlier = dataclasses.replace(
+            service, containers=[container for container in service.containers if container.came < first_step]
+        )
+        stopped = any(
+            container.ended and container.ended < first_step for container in history.unexcused_stops(service)
+        )
+        if stopped or extra_containers(history, earlier):
+            restless.add(service.name)
+    return restless
 
 
 def _harms(history: History, step: Mapping[str, t.Any]) -> Iterator[Harm]:

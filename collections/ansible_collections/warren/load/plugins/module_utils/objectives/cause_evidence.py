@@ -193,11 +193,21 @@ def same_kind_of_node(case: Case) -> bool:
 # Writes
 
 
-def only_records_were_harmed(measurements: Tree, step: object) -> bool:
+def side_effects_of(measurements: Tree, step: object) -> Tree:
+    return as_dict(_at(measurements, f"steps.{step}.side_effects") or _at(measurements, "side_effects"))
+
+
+def only_records_were_harmed(effects: Tree) -> bool:
     """Return whether a step's side effects changed services, but no containers."""
-    effects = _at(measurements, f"steps.{step}.side_effects") or _at(measurements, "side_effects")
     examples = _rows(effects, "examples")
     return bool(examples) and not any(row.get("stopped") or row.get("added") for row in examples)
+
+
+def steps_prompted_all_changes(case: Case) -> bool:
+    """Return whether every service whose containers changed is one that a step harmed."""
+    steps = as_dict(case.measurements.get("steps")).values()
+    prompted = (names(step, "side_effects.prompted") for step in (case.measurements, *steps))
+    return names(case.measurements, "invariants.changed_services") <= frozenset().union(*prompted)
 
 
 def replies_were_wrong_about(*fields: str) -> Need:

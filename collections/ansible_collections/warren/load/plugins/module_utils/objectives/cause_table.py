@@ -144,11 +144,17 @@ CAUSES = (
         (ev.replies_were_wrong_about("existence"), ev.replies_were_wrong_from("GetService")),
     ),
     Cause("missed refusals", ("workers", *_NEED_WORKERS, "containers", PHASE), (ev.workers_were_refused,)),
+    Cause("missed refusals", ("replies",), (ev.has(UNDECIDED),)),
     Cause("missed calls", ("reads",)),
     Cause("missed calls", _NEED_THE_API, (ev.calls_went_unanswered,)),
     Cause("missed replicas-missing", ("containers",)),
     Cause("missed workers-kept", ("containers",)),
     Cause("missed containers-noticed", ("failed-records", "containers-running", "containers-died")),
+    Cause(
+        "missed side-effects",
+        ("containers-stable", "containers-running", "containers-died"),
+        (ev.steps_prompted_all_changes,),
+    ),
     # A rollout sends no write while the containers are wrong.
     Cause(
         "missed containers",

@@ -90,10 +90,18 @@ class Causes:
         )
 
     def _topic(self, entry: t.Mapping[str, object]) -> str:
-        name = objective_id(entry)
-        if name == "side-effects" and cause_evidence.only_records_were_harmed(self.measurements, entry.get("step")):
+        if objective_id(entry) != "side-effects":
+            return undeclared.kind(entry).get("topic", "")
+        effects = cause_evidence.side_effects_of(self.measurements, entry.get("step"))
+        if cause_evidence.only_records_were_harmed(effects):
             return cause_table.RECORDS
-        return undeclared.kind(entry).get("topic", "")
+        return f"during {effects['phase']}" if effects.get("prompted") else ""
+
+    def rank(self, entry: t.Mapping[str, object]) -> int:
+        """Return a miss's rank within its family. Side effects that their step did not prompt are mere symptoms."""
+        effects = cause_evidence.side_effects_of(self.measurements, entry.get("step"))
+        is_unprompted = objective_id(entry) == "side-effects" and effects.get("prompted") == []
+        return -1 if is_unprompted else undeclared.kind(entry).get("rank", 0)
 
     def weight(
         self, cause: str, miss: Miss | t.Mapping[str, object], seen: t.Mapping[str, object] | None = None
@@ -193,7 +201,7 @@ def group_by_cause(
             return (FAMILIES.index(ranked_before[name]),)
         return (
             (*FAMILIES, family_name).index(family_name),
-            -undeclared.kind(entry).get("rank", 0),
+            -table.rank(entry),
             entry.get("direction") != "equal",  # wrong counts rank before slow timings
         )
 

@@ -58,11 +58,11 @@ class Measured:
 def parse_measurement(figure: object, row: Row) -> Measured | str:
     """Convert a measurement to the objective's unit, or return a message that says why it cannot be judged."""
     fields = figure if isinstance(figure, dict) else {"value": figure}
+    if fields.get("unjudged"):
+        return str(fields["unjudged"])
     value = fields.get("value")
     if value is None:
         return "no call was answered" if fields.get("missing") else "was not measured"
-    if fields.get("unjudged"):
-        return str(fields["unjudged"])
     if not _is_number(value):
         return "is not a number"
     factor = convert(1.0, str(fields.get("unit") or row.measured_in or row.unit), row.unit)

@@ -529,6 +529,7 @@ _INVARIANTS = Fields(
         **dict.fromkeys(("containers_skipped", "containers_moved"), Leaf("containers")),
         **dict.fromkeys(("services", "creates_lost", "deletes_lost", "writes_lost"), Leaf("services")),
         "examples": Each(Items(Leaf())),
+        "changed_services": Items(Leaf()),
         "workers_ready": Items(Leaf()),
         "unreadable": _UNREADABLE,
     }
@@ -536,6 +537,8 @@ _INVARIANTS = Fields(
 _SIDE_EFFECTS = Fields(
     {
         "harmed": Leaf("services"),
+        "phase": Leaf(),
+        "prompted": Items(Leaf()),
         "examples": Items(
             Fields(
                 {
@@ -639,7 +642,7 @@ MEASUREMENTS = Fields(
                 "example": Leaf(),
             }
         ),
-        "workers": Fields({"lost": Leaf("nodes"), "lost_names": Items(Leaf())}),
+        "workers": Fields({"lost": Leaf("nodes"), "lost_names": Items(Leaf()), "silent": Each(Leaf("s"))}),
         "failing": _FAILING,
         "defect_signs": _DEFECT_SIGNS,
         "rpcs": Fields(
@@ -653,6 +656,7 @@ MEASUREMENTS = Fields(
         "sites": Items(_SITE),
         "capture_errors": Items(Leaf()),
         "leaks": _LEAKS,
+        "kept": Fields({"goroutines": Leaf("goroutines"), "open_files": Leaf("files")}),
         "side_effects": _SIDE_EFFECTS,
         "delete": Fields({"deleted": Leaf("services"), "duration": Leaf("s"), "started": Leaf()}),
         "scale": Fields(_ROLLOUT),

@@ -82,6 +82,7 @@ SCENARIOS = (
     "leak-detection",
     "capacity",
 )
+SCORECARD = "scorecard"  # among a row's scenarios, it stands for the parts of qualify.yml that have no fault
 MARKS = ("simulator", "hollow", "shared-host")
 DIRECTIONS = ("below", "above", "equal")
 KINDS = ("read", "write")
@@ -291,7 +292,7 @@ def _parse_row(entry: object, position: int, shape: Fields | None) -> Row:
         "scales": scales,
         "advice": tuple(map(str, _parse_advice(name, entry.get("advice")))),
         "timers": _parse_timers(name, entry.get("timers", 0)),
-        "scenarios": tuple(_parse_choices(name, "scenarios", entry.get("scenarios"), SCENARIOS)),
+        "scenarios": tuple(_parse_choices(name, "scenarios", entry.get("scenarios"), (*SCENARIOS, SCORECARD))),
         "marks": ("simulator", *(mark for mark in marks if mark != "simulator")),
         "not_judged_with": {mark: str(reason) for mark, reason in not_judged_with.items()},
     }

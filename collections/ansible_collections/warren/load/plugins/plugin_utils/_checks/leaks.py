@@ -9,8 +9,15 @@ from collections import Counter
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import RECORDS
-from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.retention import (
+    GOROUTINES,
+    MIN_REPEATED_RISE,
+    OPEN_FILES,
+)
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, number, pluralize
+from ansible_collections.warren.load.plugins.plugin_utils.findings import cause_rules
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence, Finding, about
+from ansible_collections.warren.load.plugins.plugin_utils.results import kept
 from ansible_collections.warren.load.plugins.plugin_utils.results.invariants import describe_reply_limit
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
@@ -35,6 +42,8 @@ _LEAKED = {
     "containers_known": "in containerd for each service that was deleted",
 }
 _WHY_DATABASE = "Leftover container records may explain the growth."
+_KEPT = {GOROUTINES: "kept-goroutines", OPEN_FILES: "kept-files"}
+MAX_SITE_RATIO = 1.25  # a leak also grows before the first reading and after the last, so its site may hold more
 _RISES = {"goroutines": "goroutines", "open_files": "open files", "memory": "MB of memory"}
 
 
@@ -156,7 +165,7 @@ def leaks(evidence: Evidence) -> Iterator[Finding]:
             continue  # a fault ended it under load, so it had no chance to release anything
         for name, label in _RISES.items():
             first, last = (value_at(row, f"rises.{name}.{end}") for end in ("first", "last"))
-            if first is not None and last is not None:
+            if first is not None and last is not None and _KEPT.get(name) not in evidence.missed:
                 suffix = " while the load was steady" if name == "memory" else " and kept them"
                 sentence = f"{row['name']} went from {number(first)} to {number(last)} {label}{suffix}"
                 yield Finding(f"rising-{name.replace('_', '-')}", "warning", sentence, because, ("memory", "leaks"))
@@ -177,6 +186,42 @@ def _leaked_records(evidence: Evidence) -> Iterator[Finding]:
         yield Finding("nothing-failed", "warning", sentence, "Real workers need an image whose default command exits.")
 
 
+@about("leaks")
+def kept_resources(evidence: Evidence) -> Iterator[Finding]:
+    for resource, objective in _KEPT.items():
+        if objective in evidence.missed and (usages := kept.usages(evidence.measurements, resource)):
+            leaking = [usage.manager for usage in usages if usage.retained["leaks"]] or [usages[0].manager]
+            details = list(_describe_leak(evidence, resource, usages[0]))
+            sentence = f"{all_of(leaking)} leaked {kept.NOUNS[resource]}"
+            yield Finding(objective, "problem", sentence, " ".join(details), objective=objective, details=details)
+
+
+def _describe_leak(evidence: Evidence, resource: str, leak: kept.Usage) -> Iterator[str]:
+    manager, retained = leak
+    growth = (
+        f"{manager} went from {retained['first']:,} {kept.NOUNS[resource]} before the load to "
+        f"{retained['last']:,} after it. The count rose at {retained['rises']} of {retained['intervals']} readings."
+    )
+    if retained["new_connections"]:
+        growth += f" New connections explain {retained['last'] - retained['first'] - retained['kept']:,}."
+    yield growth
+    for site in evidence.table("sites"):
+        is_of_leak = (site["process"], site["kind"]) == (manager, resource)
+        if is_of_leak and texts_at(site, "frames") and _can_be_the_leak(cause_rules.amount(site), leak):
+            yield f"{round(cause_rules.amount(site)):,} of the goroutines are in {cause_rules.where(site)}."
+            break
+    files = retained.get("most_common")
+    if files and _can_be_the_leak(files["count"], leak):
+        yield f"{files['count']:,} of the open files are {files['name']}."
+
+
+def _can_be_the_leak(count: float, leak: kept.Usage) -> bool:
+    """Return whether a group of this size can be the leak, and not a pool that started at once or before the load."""
+    smallest = leak.retained["largest_rise"] + MIN_REPEATED_RISE
+    largest = MAX_SITE_RATIO * leak.retained["kept"] + MIN_REPEATED_RISE
+    return smallest <= count <= largest
+
+
 def _per_round(resource: str) -> Check:
     return Check(
         lambda plan: _has_footprints(plan, 2), waived=lambda run: resource in texts_at(run, "leaks.unreported")
@@ -189,4 +234,6 @@ CHECKS = {
     "leaked-containers": Check(lambda plan: _has_footprints(plan, 1) and sees_every_containerd(plan)),
     **{f"leaked-{resource}": _per_round(resource) for resource in ("heap", "goroutines", "database")},
     "leaked-files": _per_round("open_files"),
+    # A run that cannot tell says why, and stays green.
+    **dict.fromkeys(_KEPT.values(), Check(lambda _plan: False)),
 }

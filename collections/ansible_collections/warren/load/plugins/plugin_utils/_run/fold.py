@@ -32,6 +32,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import (
     fault_proof,
     heartbeat_commits,
     invariants,
+    kept,
     kill_steps,
     own_kills,
     process_figures,
@@ -127,6 +128,7 @@ def fold(
         "failing": invariants.failing_metrics(records.values()),
         "replies": replies.reply_totals(records.values()),
         "published": published_targets.published_target_metrics(measurements),
+        "kept": observations.resources and kept.kept_metrics(measurements),
         "profiles": observations.profiles.get("profiles"),
         "sites": sites,
         "capture_errors": [

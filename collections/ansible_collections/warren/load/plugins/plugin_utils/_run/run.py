@@ -18,6 +18,7 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.node.host_report import HostReport
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCORECARD
 from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import FROM_PARENT
 from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS, phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import RunOptions, Step
@@ -262,6 +263,8 @@ class Run:
         rows = self.built_in_objectives
         if self.settings["all_targets"]:
             rows = [{key: value for key, value in row.items() if key != "advisory"} for row in rows]
+        if self.variables.get("_load_scorecard"):
+            rows = [row | {"scenarios": []} if SCORECARD in row.get("scenarios", ()) else row for row in rows]
         return merge_objectives(rows, self.scenario["objectives"])
 
     @overridable("load_objectives_file")
@@ -299,7 +302,7 @@ class Run:
             "ready_workers": len(self.state.preflight.get("workers_ready", ())),
             "discards_cluster": self.discards_cluster,
             "from_parent": self.variables.get(FROM_PARENT, []),
-            "long_list": bool(self.variables.get("_load_long_list")),
+            "long_list": bool(self.variables.get("_load_scorecard")),
             "shares_host_with": self.shares_host_with(self.settings["generator"]),
             "registry_hosts": list(self.state.registries),
             "hollow_pid_file": self.hollow_pid_file,

@@ -4,6 +4,7 @@
 
 """Plan the parts of qualify.yml, and turn their results into a scorecard.
 
-parts.py plans the runs. excuses.py removes the misses that known defects explain, and concludes again. scores.py sorts
-the rest into rows, overall_verdict.py combines the parts into one verdict, and scorecard.py builds the report.
+parts.py plans the runs. excuses.py removes the misses that known defects explain, and concludes again. failures.py
+sorts the rest into rows, and scores.py gives each row its state. overall_verdict.py combines the parts into one
+verdict, and scorecard.py builds the report.
 """

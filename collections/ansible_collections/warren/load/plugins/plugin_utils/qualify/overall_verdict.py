@@ -5,32 +5,24 @@
 
 from __future__ import annotations
 
-import dataclasses
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, MANAGER_OUTAGE
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import RunVerdict
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, pluralize
-from ansible_collections.warren.load.plugins.plugin_utils._common import shell
-from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
-from ansible_collections.warren.load.plugins.plugin_utils.report import wording
-from ansible_collections.warren.load.plugins.plugin_utils.report.content import run_problems
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Problem
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at, tree_at
-from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, load
 from ansible_collections.warren.load.plugins.plugin_utils.results.write_check import met_deletes
 
-from . import leak_check
-from .excuses import excuse
+from .failures import failures
 from .part_problems import merged, of_part, with_one_command
+from .part_results import PartResult, read_part
 from .parts import POWER_CUT
 from .row_figures import outage_too_short
-from .rows import LEAKS
 from .scores import (
     FAILED,
     NOT_TESTED,
     PASSED,
-    PartResult,
     RowState,
     Score,
     measurements_by_part,
@@ -42,7 +34,7 @@ from .scores import (
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from ansible_collections.warren.load.plugins.plugin_utils.series.record import Attempt, Series
+    from ansible_collections.warren.load.plugins.plugin_utils.series.record import Series
 
     from .parts import Qualification
 
@@ -66,8 +58,9 @@ def judge(series: Series, plan: Qualification) -> Outcome:
     for part in [part for part in parts if part.host_error and not plan.only]:
         parts.remove(part)
         plan = plan.without(part.name, _as_clause(t.cast(str, part.host_error)))
-    rows = scores(plan, parts)
-    problems = [*merged(parts), *_gaps(plan, parts, rows)]
+    failed = failures(parts)
+    rows = scores(plan, parts, failed)
+    problems = [*merged(parts, failed), *_gaps(plan, parts, rows)]
     problems = with_one_command(sorted(problems, key=lambda problem: _WORST_FIRST.index(problem.verdict)))
     verdicts = [part.verdict for part in parts] + [problem.verdict for problem in problems]
     verdict = min(verdicts, key=_WORST_FIRST.index)
@@ -79,34 +72,6 @@ def judge(series: Series, plan: Qualification) -> Outcome:
 
 def _as_clause(sentence: str) -> str:
     return sentence[:1].lower() + sentence[1:].rstrip(".")
-
-
-def read_part(series: Series, attempt: Attempt) -> PartResult:
-    """Judge a part by its results. If it has none that can be read, it is an error."""
-    folder, error = series.folder / attempt.side / attempt.run, attempt.error
-    try:
-        if attempt.run:
-            run = excuse(load(folder / "results.json"))
-            judgement = run.document["judgement"]
-            problems = run_problems(run.document)
-            if not (problems or judgement["green"]):
-                problems = (Problem(judgement["verdict"], wording.sentence(wording.verdict_parts(run.document)[1])),)
-            leaks = leak_check.check(run.document) if attempt.side in LEAKS.parts else None
-            if leaks and leaks.problem:
-                return PartResult(
-                    attempt.side, "fail", False, attempt.seconds, [*problems, leaks.problem], run, folder, leaks
-                )
-            return PartResult(
-                attempt.side, judgement["verdict"], judgement["green"], attempt.seconds, problems, run, folder, leaks
-            )
-    except ResultsError as damage:
-        error = error or str(damage)
-    title, command = shell.split_error(error)
-    log = series.log(series.attempts.index(attempt), attempt.side)
-    problem = Problem("error", title, effects=[f"Its output is in {display_path(log)}."])
-    if command:
-        problem = dataclasses.replace(problem, advice="Run", command=command)
-    return PartResult(attempt.side, "error", False, attempt.seconds, [problem])
 
 
 def outcome_text(part: PartResult) -> str:
@@ -122,7 +87,7 @@ def _gaps(plan: Qualification, parts: Sequence[PartResult], rows: Sequence[Score
     green_parts = {part.name for part in parts if part.green}
     for row in rows:
         if row.owed and (row.part is None or row.part.green):
-            problem = Problem("not judged", f"The row {row.check.id} was not tested, because {row.reason}.")
+            problem = Problem("not judged", f"The row {row.check.label} was not tested, because {row.reason}.")
             yield of_part(problem, row.part.name if row.part else row.check.parts[0])
     for defect, (part, note) in untested_defects(plan, parts).items():
         if part in green_parts:
@@ -140,7 +105,7 @@ def _reason(
     problems: Sequence[Problem],
 ) -> Iterator[str]:
     def labels(state: RowState) -> list[str]:
-        return [row.check.id for row in rows if row.state == state]
+        return [row.check.label for row in rows if row.state == state]
 
     names = [part.name for part in parts if part.verdict == verdict]
     if failed := labels(FAILED):
@@ -148,7 +113,8 @@ def _reason(
     elif verdict == "invalid":
         yield f"Something other than Warren disturbed the {'parts' if len(names) > 1 else 'part'} {all_of(names)}."
     elif problems and verdict != "inconclusive":
-        yield problems[0].title
+        place = f"the {'parts' if names[1:] else 'part'} {all_of(names)}" if names else "the scorecard"
+        yield f"No row failed, but {place} had {pluralize(len(problems), 'problem')}."
     else:
         yield f"No row failed, and {len(labels(PASSED))} of {len(rows)} passed."
         if verdict == "inconclusive":

@@ -20,7 +20,8 @@ if t.TYPE_CHECKING:
 
     from ansible_collections.warren.load.plugins.plugin_utils.report.model import Problem
 
-    from .scores import PartResult
+    from .failures import Failure
+    from .part_results import PartResult
 
 
 def of_part(problem: Problem, part: str) -> Problem:
@@ -31,15 +32,18 @@ def of_part(problem: Problem, part: str) -> Problem:
     return dataclasses.replace(problem, title=f"{part}: {problem.title}", repeat=repeat_command.text())
 
 
-def merged(parts: Sequence[PartResult]) -> Iterator[Problem]:
+def merged(parts: Sequence[PartResult], failures: Sequence[Failure] = ()) -> Iterator[Problem]:
     """Yield the problems of all parts. One that several parts have is yielded for the first, and names the others."""
     by_cause: dict[object, list[tuple[Problem, str]]] = {}
     for part in parts:
         for problem in part.problems:
-            by_cause.setdefault(_cause(problem, part), []).append((problem, part.name))
+            origins = [failure.cause or failure for failure in failures if failure.problem is problem]
+            is_repeat = origins and all(origin.part is not part for origin in origins)
+            key = _cause(origins[0].problem, origins[0].part) if is_repeat else _cause(problem, part)
+            by_cause.setdefault(key, []).append((problem, part.name))
     for (problem, name), *others in by_cause.values():
         if others:
-            names = all_of([other_name for _problem, other_name in others])
+            names = all_of(list(dict.fromkeys(other_name for _problem, other_name in others)))
             also = f"The {'parts' if others[1:] else 'part'} {names} failed in the same way."
             yield of_part(dataclasses.replace(problem, effects=[*problem.effects, also]), name)
         elif (

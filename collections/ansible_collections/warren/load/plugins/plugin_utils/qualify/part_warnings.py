@@ -29,7 +29,7 @@ if t.TYPE_CHECKING:
 
     from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
-    from .scores import PartResult
+    from .part_results import PartResult
 
 # The beginnings of the ids of the findings about the generator, the samplers and the hollow workers.
 _ABOUT_THE_TEST = (

@@ -236,7 +236,7 @@ class Planner:
         return "it needs the dialect `tasks`" if self._cluster["simulated"] else _not_listed(known.MANAGER_JOIN)
 
     def _part(self, name: str, settings: Mapping[str, object], obstacles: Mapping[str, str]) -> Part:
-        variables = self._variables_for(settings) | {"_load_long_list": name in (LOAD, SERVICES)}
+        variables = self._variables_for(settings) | {"_load_scorecard": name in (LOAD, SERVICES)}
         role_vars = {"load_scenario": "", "load_built_in_objectives": str(FILES / "objectives.yml")}
         run = Run(Variables({**self._variables, **variables, **role_vars}, self._templar, self._loader))
         if errors := run.settings["errors"]:
@@ -331,7 +331,10 @@ def plan_lines(plan: Qualification, pending: Sequence[str], why_in_turn: str = "
         + max((spans[name][bound] for name in overlapping), default=0.0)
         for bound in (0, 1)
     ]
-    heading, done_count = f"{pluralize(len(plan.parts), 'part')}, each on a new cluster", len(plan.parts) - len(pending)
+    heading, done_count = (
+        f"{pluralize(len(plan.parts), 'part')}{', each' if plan.parts[1:] else ''} on a new cluster",
+        len(plan.parts) - len(pending),
+    )
     if not done_count:
         yield f"{heading}: {span_text(total)}"
     else:

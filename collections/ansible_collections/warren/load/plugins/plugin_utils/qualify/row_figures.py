@@ -9,6 +9,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import ABSENT, LOST_UPDATES
 from ansible_collections.warren.load.plugins.module_utils.units import number, pluralize
+from ansible_collections.warren.load.plugins.plugin_utils.results import kept
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
     counts_at,
@@ -76,6 +77,8 @@ def update(runs: Runs) -> str | None:
     if not step:
         return None
     down = f"{_total([step], 'services_down')} of {pluralize(_total([step], 'services'), 'service')} had downtime"
+    if unconverged := _total([step], "unconverged"):
+        down = f"then gave up on {pluralize(unconverged, 'service')}; {down}"
     return f"{step['updated']} replaced in {_seconds(step, 'time')}, {down}"
 
 
@@ -156,6 +159,22 @@ def writes(runs: Runs) -> str:
     if any(map(met_deletes, checks)):
         return f"{creates} and {pluralize(_total(checks, 'canaries.deletes'), 'delete')}, {lost}"
     return f"{creates}, {lost}; deletes not tested"
+
+
+def kept_counts(runs: Runs) -> str:
+    texts = []
+    for resource, unit in kept.UNITS.items():
+        counted = [(run, usages) for run in runs if (usages := kept.usages(run, resource))]
+        for run, usages in sorted(counted, key=lambda pair: -pair[1][0].retained["kept"])[:1]:
+            retained, total = usages[0].retained, len(kept.managers(run))
+            coverage = f" ({len(usages)} of {total} managers)" if len(usages) < total else ""
+            texts.append(f"{unit} {retained['first']:,} to {retained['last']:,}{coverage}")
+    return ", ".join(texts)
+
+
+def large_rise(by_part: Mapping[str, Measurements]) -> str:
+    runs = (by_part[part] for part in (LOAD, SERVICES) if part in by_part)
+    return next((text for run in runs for resource in kept.UNITS for text in kept.large_rises(run, resource)), "")
 
 
 def others(runs: Runs) -> str:

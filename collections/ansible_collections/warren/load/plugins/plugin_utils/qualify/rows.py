@@ -55,7 +55,15 @@ UPDATES = Check(
     (known.ROLLING_UPDATE,),
     ("rolling_update",),
 )
-LEAKS = Check("leaks", "Goroutines and files", "Managers leak no goroutines or open files", _WITHOUT_FAULT, ())
+LEAKS = Check(
+    "leaks",
+    "Goroutines and files",
+    "Managers leak no goroutines or open files",
+    _WITHOUT_FAULT,
+    ("kept-goroutines", "kept-files"),
+    figures.kept_counts,
+    doubt=figures.large_rise,
+)
 OTHERS = Check("others", "Other checks", "All other checks pass", NAMES, ("process-stability",), figures.others)
 CHECKS = (
     Check(
@@ -174,3 +182,7 @@ GUIDE = tuple(
     for name, row in undeclared.built_in().items()
     if "guide" in row.get("traits", ())
 )
+
+
+def check_of_defect(defect: str) -> Check:
+    return next((check for check in CHECKS if known.DEFECTS[defect] in check.defects), OTHERS)

@@ -35,9 +35,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 from . import part_warnings
 from .overall_verdict import judge, outcome_text, untested_ids
 from .part_problems import of_part, with_one_command
+from .part_results import PartResult
 from .parts import LOAD, WORKER
 from .rows import GUIDE
-from .scores import FAILED, KNOWN_DEFECT, NOT_TESTED, PASSED, PartResult, RowState, Score, untested_defects
+from .scores import FAILED, KNOWN_DEFECT, NOT_TESTED, PASSED, RowState, Score, untested_defects
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

@@ -497,7 +497,7 @@
   family: calls
   traits: [late-work]
   folded: true
-  if_missed: "Warren answered {value} out of {limit}"
+  if_missed: "We sent {limit}, and Warren answered {value}"
   sentence: Every planned call is sent and answered; latency figures include only answered calls.
   junit_name: Every planned call is sent and answered; a latency counts only those that were.
   source: "load testing guide, Overview: Cluster stability; without it, errors and unsent calls would hide behind percentiles"
@@ -535,7 +535,7 @@
   family: refusals
   scorecard: {load: replies, services: replies}
   folded: true
-  if_missed: "Warren refused or never answered {value}"
+  if_missed: "{value} to Warren failed"
   sentence: Every RPC that the run or its hollow workers call works.
   junit_name: No RPC refuses a valid call.
   source: "an invariant of every run: a valid request gets an answer"
@@ -589,7 +589,7 @@
   traits: [late-work, final-check]
   scorecard: {load: replicas, services: replicas}
   folded: true
-  if_missed: "At worst {value} ran, but the services need {limit}"
+  if_missed: "The services need {limit}, but at one point had {value} running"
   sentence: Every requested container starts before the deadline, and keeps running until its service is deleted, unless a fault hits its node.
   junit_name: Every container that was asked for runs before the deadline, and goes on running until its service is deleted, except during a fault.
   source: "load testing guide, Overview: Cluster stability; Troubleshooting: Services created but tasks not scheduled"
@@ -611,7 +611,7 @@
   traits: [final-check]
   scorecard: {load: replicas, services: replicas}
   folded: true
-  if_missed: "Warren replaced or added {value} without need"
+  if_missed: "{value} changed although no write asked for that"
   sentence: Each service has exactly its replicas, and they stay the same containers, except where the run itself changes them.
   junit_name: Each service keeps exactly its containers.
   source: "an invariant of every run: a healthy container needs no replacement"
@@ -675,7 +675,7 @@
   traits: [final-check]
   scorecard: {services: dead-container}
   folded: true
-  if_missed: "Warren did not notice the end of {value}"
+  if_missed: "Warren still listed {value} as running after the exit"
   sentence: Warren soon notices that a container has ended, if its worker's heartbeats succeed.
   junit_name: Warren notices that a container has ended.
   source: "an invariant of every run; Warren's worker checks its containers every 5 s, and sends a heartbeat every 5 s"
@@ -775,7 +775,7 @@
   label: Workers lost
   family: workers
   folded: true
-  if_missed: "Warren lost {value}"
+  if_missed: "In the end, Warren did not list {value} as ready"
   sentence: Every worker that is ready at the start of the run is still ready at its end.
   junit_name: Every worker that is ready at the start of the run is still ready at its end.
   source: "load testing guide, Overview: Cluster stability"
@@ -792,7 +792,7 @@
   label: Crashed or restarted
   family: crash
   folded: true
-  if_missed: "{value} crashed or restarted"
+  if_missed: "{value} ended unexpectedly"
   sentence: No manager or worker process crashes or restarts during the run.
   junit_name: No manager and no worker process crashes or is started again during the run.
   source: "load testing guide, Best Practices: Check stability - Ensure processes don't crash or restart"
@@ -1059,6 +1059,46 @@
   timed: false
   samples: services
   if_missing: no manager has a database that can be read, or only one round ran, and at least two are needed (warren_load_rounds)
+
+- id: kept-goroutines
+  label: Goroutines kept
+  family: leaks
+  traits: [bounded-count]
+  scorecard: {any: leaks}
+  folded: true
+  if_missed: "A manager leaked {value}"
+  sentence: A manager's goroutines do not grow with the calls and stay after the load.
+  junit_name: Managers leak no goroutines.
+  source: "load testing guide, purposes: resource leaks"
+  statistic: count
+  path: kept.goroutines
+  unit: goroutines
+  direction: below
+  inclusive: true
+  limits: {target: 0}
+  timed: false
+  scenarios: [scorecard]
+  if_missing: no manager was sampled
+
+- id: kept-files
+  label: Open files kept
+  family: leaks
+  traits: [bounded-count]
+  scorecard: {any: leaks}
+  folded: true
+  if_missed: "A manager leaked {value}"
+  sentence: A manager's open files do not grow with the calls and stay after the load.
+  junit_name: Managers leak no open files.
+  source: "load testing guide, purposes: resource leaks"
+  statistic: count
+  path: kept.open_files
+  unit: files
+  direction: below
+  inclusive: true
+  limits: {target: 0}
+  timed: false
+  scenarios: [scorecard]
+  if_missing: no manager was sampled
 
 - id: side-effects
   label: Side effects
@@ -1358,7 +1398,7 @@
 - id: worker-undetected
   label: Losses not detected
   family: workers
-  if_missed: "Warren did not notice the loss of {value}"
+  if_missed: "Warren never listed {value} as down after the fault"
   sentence: A worker that stops sending heartbeats is marked down.
   junit_name: A worker that is silent for long is taken for down.
   source: "Warren's reconciler: nodes are down 30 to 40 s after their last heartbeat"
@@ -1376,7 +1416,7 @@
   label: Loss detected
   family: workers
   traits: [from-timers]
-  if_missed: "Noticing the loss took {value}, and the limit is {limit}"
+  if_missed: "Warren took {value} to list a lost worker as down, and the limit is {limit}"
   sentence: A lost worker is marked down quickly.
   junit_name: A worker that is gone is taken for down soon.
   source: "Warren's reconciler: no heartbeat for 30 s, looked at every 10 s, so 30 to 40 s"
@@ -1398,7 +1438,7 @@
   label: Workers back
   family: workers
   traits: [from-timers]
-  if_missed: "The workers took {value} to return, and the limit is {limit}"
+  if_missed: "After the fault, Warren took {value} to list every worker as ready with a new heartbeat, and the limit is {limit}"
   sentence: After a worker or the only manager was paused or cut off, the workers are ready again soon.
   junit_name: After a pause or a cut the workers are ready again soon.
   source: "Warren's specs/prd.md: nodes reconcile after a partition; a worker sends a heartbeat every 5 s"

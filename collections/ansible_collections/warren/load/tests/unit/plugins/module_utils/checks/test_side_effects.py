@@ -178,6 +178,30 @@ def test_a_side_effect_counts_against_the_step_that_caused_it(run_steps, mistake
     assert harmed(measured) == expected
     (key,) = expected
     assert measured["cleanup"]["side_effects"][key]["examples"][0].items() >= example.items()
+    assert len(measured["cleanup"]["side_effects"][key]["prompted"]) == expected[key]
+
+
+@pytest.mark.parametrize("keys", [("up",), ("up", "delete", "update")], ids=["before the steps", "in every step"])
+def test_no_step_is_blamed_for_a_service_whose_containers_change_by_themselves(run_steps, keys):
+    def replace_a_container(warren, *_write):
+        service = next(service for service in warren.services.values() if service.name.endswith("-0002"))
+        warren.stop(warren.active(service)[:1])
+
+    class Restless(Warren):
+        def schedule(self, looks):
+            if keys == ("up",) and self.containers and not self.replaced:
+                self.replaced = True
+                replace_a_container(self)
+            super().schedule(looks)
+
+    warren = Restless(replace_a_container)
+    warren.replaced = False
+    wait = {"await_2": (await_containers, await_containers.Options(RUN_ID))}
+    final = run_steps(warren, wait | {key: STEPS[key] for key in keys})["cleanup"]
+    assert {key: (step["harmed"], step["prompted"]) for key, step in final["side_effects"].items()} == dict.fromkeys(
+        keys, (1, [])
+    )
+    assert len(final["invariants"]["changed_services"]) == 1
 
 
 def test_a_fault_beside_the_step_excuses_the_containers_that_it_hit(run_steps, tmp_path, virtual_clock):

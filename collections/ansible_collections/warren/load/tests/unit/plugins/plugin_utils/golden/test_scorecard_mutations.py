@@ -17,14 +17,14 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import conclude, judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.plugin_utils._checks.owed import enforce
-from ansible_collections.warren.load.plugins.plugin_utils.qualify import overall_verdict
+from ansible_collections.warren.load.plugins.plugin_utils.qualify import overall_verdict, part_results
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 from ansible_collections.warren.load.tests.support.replayed_runs import set_value
 from ansible_collections.warren.load.tests.support.scorecards import Stored
 
 ROWS = {row.id: dataclasses.replace(row, scenarios=()) for row in load_rows(built_in_objectives())}
-READ_PART = overall_verdict.read_part
+READ_PART = part_results.read_part
 each_part = pytest.mark.parametrize("name", ["load", "services", "worker-loss", "outage", "power-cut"])
 
 
@@ -64,7 +64,7 @@ class ChangedPart:
         judgement = {**conclude(objectives), "objectives": [*objectives, *others]}
         results = self.results | {"measurements": measurements, "judgement": judgement}
         with pytest.MonkeyPatch.context() as patch:
-            patch.setattr(overall_verdict, "load", lambda _path: results)
+            patch.setattr(part_results, "load", lambda _path: results)
             patch.setattr(overall_verdict, "read_part", self._read_part)
             return overall_verdict.judge(self.card.series, self.card.plan).green
 

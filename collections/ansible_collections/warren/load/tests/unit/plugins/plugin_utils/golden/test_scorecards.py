@@ -103,12 +103,13 @@ def test_a_miss_that_no_defect_explains_fails_its_row(green, part, objective, ro
         (["up", "delete"], ["scale", "delete"]),
     ],
 )
-def test_a_side_effect_fails_the_row_of_its_step_and_the_replica_counts(green, steps, rows):
+def test_a_side_effect_fails_the_row_of_its_step_and_explains_the_replica_counts(green, steps, rows):
     green.miss("services", "containers-stable")
     stable = green.objective("services", "containers-stable")
     harm = [stable | {"id": f"side-effects-{step}", "objective": "side-effects", "step": step} for step in steps]
     green.runs["services"]["judgement"]["objectives"] += harm
-    assert green.outcome() == ("fail", ["replicas", *rows])
+    assert green.outcome() == ("fail", rows)
+    assert green.row("replicas").state == "not tested"
 
 
 def test_no_defect_excuses_a_target_of_the_guide(green):

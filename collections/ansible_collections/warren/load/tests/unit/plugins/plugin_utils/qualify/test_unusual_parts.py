@@ -8,7 +8,7 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.qualify import overall_verdict, scores
+from ansible_collections.warren.load.plugins.plugin_utils.qualify import part_results, scores
 from ansible_collections.warren.load.plugins.plugin_utils.qualify.row_figures import outage_too_short
 from ansible_collections.warren.load.tests.support.scorecards import Stored
 
@@ -21,14 +21,14 @@ def stored(tmp_path):
 def test_a_part_with_damaged_results_is_an_error(stored):
     attempt = stored.series.attempts[0]
     (stored.series.folder / attempt.side / attempt.run / "results.json").write_text("{")
-    part = overall_verdict.read_part(stored.series, attempt)
+    part = part_results.read_part(stored.series, attempt)
     assert (part.verdict, part.green, "results.json" in part.problems[0].title) == ("error", False, True)
 
 
 def test_a_refused_part_offers_the_command_of_its_refusal(stored):
     error = "It needs root:\nsudo ansible-playbook qualify.yml"
     stored.series.attempts[0] = attempt = dataclasses.replace(stored.series.attempts[0], run="", error=error)
-    (problem,) = overall_verdict.read_part(stored.series, attempt).problems
+    (problem,) = part_results.read_part(stored.series, attempt).problems
     assert (problem.advice, problem.command) == ("Run", "sudo ansible-playbook qualify.yml")
 
 
@@ -74,7 +74,7 @@ def test_a_defect_that_is_listed_as_fixed_fails_its_own_row_whichever_part_saw_i
 
 
 def test_only_an_outage_that_was_measured_can_be_too_short(stored):
-    parts = {attempt.side: overall_verdict.read_part(stored.series, attempt) for attempt in stored.series.attempts}
+    parts = {attempt.side: part_results.read_part(stored.series, attempt) for attempt in stored.series.attempts}
     parts["worker-loss"].run.document["measurements"]["loss"]["undetected"] = 1
     assert (
         outage_too_short(scores.measurements_by_part(list(parts.values())))

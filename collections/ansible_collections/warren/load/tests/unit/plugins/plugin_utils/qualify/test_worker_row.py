@@ -7,10 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.qualify import leak_check
-from ansible_collections.warren.load.plugins.plugin_utils.qualify.leak_check import LeakCheck
 from ansible_collections.warren.load.plugins.plugin_utils.qualify.parts import Part, Qualification
-from ansible_collections.warren.load.plugins.plugin_utils.report.model import Problem
 from ansible_collections.warren.load.tests.support.scorecards import OBSTACLES, Stored
 
 
@@ -75,10 +72,5 @@ def test_where_all_workers_are_real_the_part_services_fills_the_row(stored):
     stored.runs["services"]["run"]["marks"] = []
     assert stored.row("worker").state == "passed"
     stored.miss("services", "exit-states")
-    assert stored.outcome() == ("fail", ["dead-container", "worker"])
-
-
-def test_a_leak_fails_its_row_and_the_scorecard(stored, monkeypatch):
-    leak = LeakCheck(True, "goroutines 35 to 300", Problem("fail", "manager-1 leaks goroutines."))
-    monkeypatch.setattr(leak_check, "check", lambda _document: leak)
-    assert stored.outcome() == ("fail", ["leaks"])
+    assert stored.outcome() == ("fail", ["worker"])
+    assert stored.row("dead-container").reason == "its misses are those of the row Warren's own worker"

@@ -1,0 +1,119 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Give each cause one problem and one red row on the scorecard. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of
+from ansible_collections.warren.load.plugins.module_utils.objectives import causes, undeclared
+from ansible_collections.warren.load.plugins.plugin_utils.results.failed_starts import leading_objective
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import list_at, text_at, tree_at
+
+from .parts import LOAD, SERVICES, WORKER
+from .rows import CHECKS, GUIDE, OTHERS, Check, check_of_defect
+
+if t.TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
+    from ansible_collections.warren.load.plugins.plugin_utils.report.model import Problem
+
+    from .part_results import PartResult
+
+_BY_ID = {check.id: check for check in (*GUIDE, *CHECKS)}
+
+
+class Failure(t.NamedTuple):
+    """A missed objective, and the row that it belongs to."""
+
+    check: Check
+    part: PartResult
+    miss: Judgement
+    problem: Problem
+    cause: Failure | None = None
+    """The failure that explains this one. Only a failure without one makes its row red."""
+
+
+def failures(parts: Sequence[PartResult]) -> list[Failure]:
+    """Return the failures of all parts. Each comes after its cause."""
+    found: list[Failure] = []
+    for part in parts:
+        for problem in part.problems:
+            found += _of_problem(problem, part, found)
+    return found
+
+
+def _of_problem(problem: Problem, part: PartResult, earlier: Sequence[Failure]) -> list[Failure]:
+    failed = {row["id"]: row for row in part.judgements if row["verdict"] == "fail"}
+    misses = [failed[name] for name in problem.objectives if name in failed]
+    if not misses:
+        return []
+    members = [Failure(_check_failed_by(part, miss), part, miss, problem) for miss in misses]
+    # The catch-all row says the least, so it takes only a problem that fits no other row, or a crash.
+    main = next((member for member in members if member.check is not OTHERS or _is_crash_or_defect(member)), members[0])
+    origin = next((other for other in earlier if other.cause is None and _recurs_as(other, main, earlier)), None)
+    root = origin or main
+    return [
+        member
+        if member is root or _stands_alone(member) or _is_of_another_step(member, root)
+        else member._replace(cause=root)
+        for member in sorted(members, key=lambda member: member is not main)
+    ]
+
+
+def _is_crash_or_defect(failure: Failure) -> bool:
+    return "defect" in failure.miss or causes.objective_id(failure.miss) in OTHERS.proof
+
+
+def _stands_alone(failure: Failure) -> bool:
+    """A target that was measured and missed is red whatever its cause, and so is a defect that is listed as fixed."""
+    return failure.check in GUIDE or "defect" in failure.miss
+
+
+def _is_of_another_step(failure: Failure, root: Failure) -> bool:
+    """What one step did explains nothing that the step of another row did."""
+    both_have_steps = "step" in failure.miss and "step" in root.miss
+    return both_have_steps and failure.part is root.part and failure.check is not root.check
+
+
+def _recurs_as(original: Failure, later: Failure, found: Sequence[Failure]) -> bool:
+    """Return whether a later part only repeats a problem that needs neither a fault nor the build's worker."""
+    if original.part.name not in (LOAD, SERVICES) or later.part.name in (LOAD, SERVICES) or _stands_alone(later):
+        return False
+    misses = [failure.miss for failure in found if failure.problem is original.problem]
+    changed = list_at(original.part.measurements, "invariants.changed_services")
+    example = text_at(tree_at(later.part.run and later.part.run.document, "histories").get(later.miss["id"]), "subject")
+    is_on_containers = all(causes.family(failure.miss) == "containers" for failure in (original, later))
+    if not (is_on_containers and changed and example) or _has_known_cause(later):
+        return causes.objective_id(later.miss) in map(causes.objective_id, misses)
+    topics = {undeclared.kind(miss).get("topic") for miss in misses}
+    return undeclared.kind(later.miss).get("topic") in topics and index_of(example) in changed
+
+
+def _has_known_cause(failure: Failure) -> bool:
+    """Return whether a known defect adds to a miss, so that its example may be a service that only the defect hit."""
+    run = failure.part.run
+    return run is not None and any(causes.defect_explains(name, failure.miss, run.document) for name in run.defects)
+
+
+def _check_failed_by(result: PartResult, miss: Judgement) -> Check:
+    if "defect" in miss:
+        return check_of_defect(miss["defect"])
+    part = _part_that_showed(result, miss)
+    of_step = (check.id for check in CHECKS if part in check.parts and miss.get("step") in check.steps)
+    declared = undeclared.kind(miss).get("scorecard", {})
+    return _BY_ID.get(next(of_step, None) or declared.get(part) or declared.get("any") or part, OTHERS)
+
+
+def _part_that_showed(part: PartResult, miss: Judgement) -> str:
+    """Return the part whose job the run was doing when it missed."""
+    starts_failed = causes.objective_id(miss) == leading_objective(part.measurements)
+    if WORKER in part.names and (starts_failed or causes.has_trait(miss, "of-worker")):
+        return WORKER
+    # Without its containers a part injects no fault, so its misses are those of a load test.
+    phases = part.run.document["run"]["phases"] if part.run else []
+    gave_up = next((phase["skipped_for"] for phase in phases if "skipped_for" in phase), None)
+    return SERVICES if gave_up == "await" and part.name not in (LOAD, WORKER) else part.name

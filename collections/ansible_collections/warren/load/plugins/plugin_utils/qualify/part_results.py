@@ -1,0 +1,115 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read what a part of qualify.yml found. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.objectives import undeclared
+from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import NO_LIMITS
+from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCORECARD, ObjectiveError, parse_rows
+from ansible_collections.warren.load.plugins.plugin_utils._common import shell
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
+from ansible_collections.warren.load.plugins.plugin_utils.report import wording
+from ansible_collections.warren.load.plugins.plugin_utils.report.content import run_problems
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import Problem
+from ansible_collections.warren.load.plugins.plugin_utils.results.kept import kept_metrics
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at, tree_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, load
+
+from .excuses import Excused, excuse
+from .parts import SERVICES, WORKER
+from .rows import LEAKS
+
+if t.TYPE_CHECKING:
+    from collections.abc import Sequence
+    from pathlib import Path
+
+    from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement, RunVerdict
+    from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
+    from ansible_collections.warren.load.plugins.plugin_utils.series.record import Attempt, Series
+
+
+@dataclasses.dataclass(frozen=True)
+class PartResult:
+    """What a part found. Without ``run``, it left no results."""
+
+    name: str
+    verdict: RunVerdict
+    green: bool
+    seconds: float
+    problems: Sequence[Problem]
+    run: Excused | None = None
+    folder: Path | None = None
+
+    @property
+    def judgements(self) -> list[Judgement]:
+        """The judgements that no known defect excuses."""
+        return self.run.document["judgement"]["objectives"] if self.run else []
+
+    @property
+    def measurements(self) -> Measurements:
+        return self.run.document["measurements"] if self.run else {}
+
+    @property
+    def has_hollow_workers(self) -> bool:
+        return self.run is not None and "hollow" in self.run.document["run"].get("marks", ())
+
+    @property
+    def names(self) -> tuple[str, ...]:
+        """The parts that it stands for. With real workers, the part `services` does the job of the part `worker`."""
+        has_real_workers = self.name == SERVICES and self.run is not None and not self.has_hollow_workers
+        return (self.name, WORKER) if has_real_workers else (self.name,)
+
+    @property
+    def host_error(self) -> str | None:
+        """What the machine is known to lack for the containers of the part `worker`, or None."""
+        if self.name != WORKER or self.run is None or self.verdict not in ("error", "invalid"):
+            return None
+        bed_failure = tree_at(self.run.document, "audit.test_bed")
+        if bed_failure:
+            return text_at(bed_failure, "failure") if bed_failure["kind"] == NO_LIMITS else None
+        return text_at(self.measurements, "container_trial.error") or None
+
+
+def read_part(series: Series, attempt: Attempt) -> PartResult:
+    """Judge a part by its results. If it has none that can be read, it is an error."""
+    folder, error = series.folder / attempt.side / attempt.run, attempt.error
+    try:
+        if attempt.run:
+            document = load(folder / "results.json")
+            if attempt.side in LEAKS.parts and "kept" not in document["measurements"]:
+                _judge_leaks(document)
+            run = excuse(document)
+            judgement = run.document["judgement"]
+            problems = run_problems(run.document)
+            if not (problems or judgement["green"]):
+                problems = (Problem(judgement["verdict"], wording.sentence(wording.verdict_parts(run.document)[1])),)
+            return PartResult(
+                attempt.side, judgement["verdict"], judgement["green"], attempt.seconds, problems, run, folder
+            )
+    except (ResultsError, ObjectiveError) as damage:
+        error = error or str(damage)
+    title, command = shell.split_error(error)
+    log = series.log(series.attempts.index(attempt), attempt.side)
+    problem = Problem("error", title, effects=[f"Its output is in {display_path(log)}."])
+    if command:
+        problem = dataclasses.replace(problem, advice="Run", command=command)
+    return PartResult(attempt.side, "error", False, attempt.seconds, [problem])
+
+
+def _judge_leaks(document: Results) -> None:
+    """Add the objectives on leaks to the results of a release up to 0.9, which has only their counts."""
+    measurements, judgement = document["measurements"], document["judgement"]
+    if any(row["id"] in LEAKS.proof for row in judgement["objectives"]):
+        return
+    measurements["kept"] = kept_metrics(measurements)
+    rows = parse_rows(undeclared.built_in()[name] for name in LEAKS.proof)
+    leaks = judge(measurements, {}, rows, scale="custom", scenario=SCORECARD)
+    judgement["objectives"] += leaks["judgements"]
+    if leaks["verdict"] == "fail":
+        judgement["verdict"], judgement["green"] = "fail", False
