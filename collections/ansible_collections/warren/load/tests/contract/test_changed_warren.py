@@ -137,7 +137,7 @@ def test_a_second_batch_does_not_end_the_first(tmp_path):
 def test_replaced_containers_fail(tmp_path):
     results = changed("replace=3", tmp_path)
     assert failed(results) - {"containers-running"} == {"containers-stable"}
-    assert "stopped or failed" in findings(results)["containers-changed"]
+    assert "ended although" in findings(results)["containers-changed"]
 
 
 def test_an_extra_replica_fails(tmp_path):

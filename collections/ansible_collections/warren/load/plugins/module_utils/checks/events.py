@@ -109,6 +109,7 @@ _FIELDS: dict[object, dict[str, Check]] = {
     WRONG_REPLY: {"at": _time, **dict.fromkeys(("name", "method", "container"), _text), "differences": _of(list)},
     "states": {"at": _time, "groups": _of(list)},
     "nodes": {"to": _by_name(_text)},
+    "silent": {"seconds": _by_name(_count)},
     "rollout": {"replicas": _by_name(_count)},
     "rolled-out": {"converged": _ids},
     "retired": {"of": _by_name(_ids)},

@@ -32,7 +32,7 @@ from .container_ids import (
     nodes_of,
     service_histories,
 )
-from .observing import Observer, is_active, is_running, ready_workers
+from .observing import SCHEDULABLE_ROLES, Observer, is_active, is_running, nanoseconds, ready_workers
 
 if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator, Iterable
@@ -46,6 +46,8 @@ ENDED = observing.ENDED
 REMOVED = "removed"  # the journal event for records of failing services that Warren has deleted
 # The journal events for the records and the nodes whose state has changed. Only the histories in reports use them.
 STATES, NODES = "states", "nodes"
+SILENT = "silent"  # likewise, for workers whose `last_heartbeat` does not change
+MIN_SILENCE = 3 * HEARTBEAT
 NODE_POLL_INTERVAL = 10.0
 POLL_INTERVAL_FACTOR = 100  # polling uses at most 1/100 of the time
 # Number of records to process before yielding to the event loop, so that timed calls are not delayed.
@@ -57,6 +59,12 @@ class State(t.NamedTuple):
     actual: str
     image: str
     error: str
+
+
+class _Heartbeat(t.NamedTuple):
+    stamp: int
+    first_seen: float
+    journaled: float = 0.0  # the seconds of silence that the journal has
 
 
 def watched_records(records: Iterable[ContainerRecord], run_id: str) -> list[ContainerRecord]:
@@ -87,6 +95,7 @@ class Changes:
         self._failed: dict[str, float] = {}  # when each ended record of a failing service was last polled, by id
         self._states = last_states(events)
         self._node_states: dict[str, str] = {}
+        self._heartbeats: dict[str, _Heartbeat] = {}
         self._nodes_polled_at = -math.inf
         self.has_ready_worker = False
 
@@ -103,6 +112,20 @@ class Changes:
         if changed := {node: state for node, state in states.items() if self._node_states.get(node) != state}:
             self._journal.write(self._phase, {"event": NODES, "to": changed})
         self._node_states = states
+        self._take_heartbeats(node for node in nodes if node.role in SCHEDULABLE_ROLES)
+
+    def _take_heartbeats(self, workers: Iterable[NodeRecord]) -> None:
+        """Journal for how long a worker's last heartbeat has been the same, each time that this has doubled."""
+        now, silences = time.monotonic(), {}
+        for worker in workers:
+            stamp, known = nanoseconds(worker.last_heartbeat), self._heartbeats.get(worker.id)
+            if known is None or known.stamp != stamp:
+                self._heartbeats[worker.id] = _Heartbeat(stamp, now)
+            elif (seconds := now - known.first_seen) >= max(MIN_SILENCE, 2 * known.journaled):
+                self._heartbeats[worker.id] = known._replace(journaled=seconds)
+                silences[worker.id] = int(seconds)
+        if silences:
+            self._journal.write(self._phase, {"event": SILENT, "seconds": silences})
 
     def may_run(self, record: ContainerRecord) -> bool:
         """Return whether a record can still become, or is, a running replica."""

@@ -46,6 +46,8 @@ from .examples import Example, Missed, first_changed, of_container, unsettled_se
 from .planned import Planned, containerd_terms, sees_every_containerd, with_needs, with_probes
 from .workers import if_stranded
 
+BYSTANDERS = "containers-bystanders"  # the finding that says when Warren stopped healthy containers
+
 
 def _container_terms(plan: Planned) -> Terms | bool:
     """Return the terms of an objective on containers. Where no containerd can be read, Warren's records are judged."""
@@ -102,7 +104,7 @@ def running(evidence: Evidence) -> Iterator[Finding]:
         details=details,
         advice=advice,
     )
-    if evidence.get("failed_starts.reasons"):
+    if evidence.get("failed_starts.reasons") or evidence.value("await.nodes_ready") == 0:
         return
     # Only a worker's log shows why a container does not start.
     workers = worker_rows(tree_at(evidence.measurements, "resources"))
@@ -123,7 +125,7 @@ def containers(evidence: Evidence) -> Iterator[Finding]:
     if evidence.count("invariants.containers_changed") <= explained:
         return
     ended, extra, moved = (evidence.count(f"invariants.containers_{name}") for name in ("ended", "extra", "moved"))
-    parts = [f"{pluralize(ended, 'container')} stopped or failed although nothing asked for that"] if ended else []
+    parts = [f"{pluralize(ended, 'container')} ended although nothing asked for that"] if ended else []
     if moved:
         parts.append(f"Warren moved {pluralize(moved, 'container')} to another node")
     if extra:
@@ -151,12 +153,10 @@ def healthy_containers_stopped(evidence: Evidence) -> Iterator[Finding]:
         stopped_text += f" (and {starting} still starting)"
     if not evidence.get("failover.imposed"):
         sentence = f"Warren stopped {stopped_text} on workers that the fault on {names} did not hit"
-        yield if_stranded(
-            evidence, Finding("containers-bystanders", "problem", sentence, objective="containers-stable")
-        )
+        yield if_stranded(evidence, Finding(BYSTANDERS, "problem", sentence, objective="containers-stable"))
         return
     sentence = f"After {names} came back, Warren stopped {stopped_text}"
-    finding = Finding("containers-bystanders", "problem", sentence, objective="containers-stable")
+    finding = Finding(BYSTANDERS, "problem", sentence, objective="containers-stable")
     if down := evidence.count("loss.down"):
         why = f"It marked {down} of {evidence.format_count('loss.workers', 'worker')} down after its own outage."
         finding = dataclasses.replace(
@@ -196,11 +196,13 @@ def _describe_harm(harm: Measurements) -> str:
 
 def _harmed(miss: Missed) -> Example | None:
     effects = side_effects.of_steps(miss.measurements)
-    service = miss.named(
-        text_at(row, "service") for row in rows_at(effects.get(miss.step) or effects.get(""), "examples")
-    )
+    harms = {text_at(row, "service"): row for row in rows_at(effects.get(miss.step) or effects.get(""), "examples")}
+    service = miss.named(harms)
     steps = [event for event in miss.replay.of_kind(COMPARED) if miss.step in ("", event["step"])]
-    return Example(service, since=steps[0]["since"], until=steps[0]["t"], counted=True) if service and steps else None
+    if not (service and steps):
+        return None
+    changed = bool(count_at(harms[service.name], "stopped", "added"))
+    return Example(service, since=steps[0]["since"], until=steps[0]["t"], counted=changed, containers=changed)
 
 
 def _observes_containers(plan: Planned) -> bool:

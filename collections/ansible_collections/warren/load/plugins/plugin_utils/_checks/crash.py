@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 from collections import Counter
 from collections.abc import Iterator
@@ -122,7 +123,10 @@ def logs(evidence: Evidence) -> Iterator[Finding]:
     errors = [lines for row in evidence.processes() for lines in _errors(row, evidence)]
     unexpected = [lines for lines in errors if not lines.expected]
     severity = "warning" if sum(lines.total for lines in unexpected) > explained else "note"
-    yield from _log_finding("error", severity, "error", unexpected)
+    # A manager accepts an update before it deploys it, so only its log says why a rollout did not happen.
+    stalled = not {"update-finished", "scale-converged"}.isdisjoint(evidence.missed)
+    for finding in _log_finding("error", severity, "error", unexpected):
+        yield dataclasses.replace(finding, families=("crash", "rollout")) if stalled else finding
     expected = [lines for lines in errors if lines.expected]
     yield from _log_finding("fault", "note", "connection error", expected, "That is expected of the fault.")
     for level, noun, because in (("warning", "warning", ""), ("refused", "refused write", reason)):

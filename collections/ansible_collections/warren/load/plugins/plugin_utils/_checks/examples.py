@@ -30,6 +30,7 @@ class Example(t.NamedTuple):
     until: float = math.inf
     counted: bool = False
     found: bool | None = None  # whether the check of the writes found the service, if that is what was wrong
+    containers: bool = True  # False if only the service's own record was wrong
 
 
 class Missed(t.NamedTuple):
@@ -65,16 +66,16 @@ def unsettled_service(*phases: str) -> Callable[[Missed], Example | None]:
 
 def _is_settled(service: Service, moment: float, miss: Missed) -> bool:
     replay = miss.replay
-    image = (
-        service.writes_of("image")[-1].fields["image"] if objective_id(miss.judgement) == "update-finished" else None
-    )
+    images = [write.fields["image"] for write in service.writes_of("image") if write.sent <= moment]
+    image = images[-1] if images and objective_id(miss.judgement) == "update-finished" else None
+    killed = {name for name, (since, _until) in replay.history.killed.items() if since <= moment}
     faults = rows_at(miss.measurements, "faults.faults")
     dead_nodes = {fault["target"] for fault in faults if fault.get("end") is None}
     dead_nodes |= {node for node, status in replay.nodes_at(moment).items() if status != "ready"}
     running = [
         record
         for record in replay.records_at(service, moment)
-        if record.is_running and record.id not in replay.history.killed and record.node not in dead_nodes
+        if record.is_running and record.id not in killed and record.node not in dead_nodes
     ]
     is_updated = all(image in (None, record.state.image) for record in running)
     return is_updated and len(running) == replay.wanted_at(service, moment)

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import itertools
 import math
 import typing as t
 from collections import Counter, defaultdict
@@ -20,7 +21,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     value_at,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.process_figures import worker_rows
-from ansible_collections.warren.load.plugins.plugin_utils.results.replay import Entry, Replay, some_ids
+from ansible_collections.warren.load.plugins.plugin_utils.results.replay import ROUTINE, Entry, Replay, some_ids
 
 from . import check_of, examples
 
@@ -87,11 +88,13 @@ def _history(
 ) -> History | None:
     service = example.service
     known = replay.history.services.get(service.id) if service else None
-    containers = known.containers if known else []
+    containers = known.containers if known and example.containers else []
     nodes = {container.node for container in containers if container.came <= example.until} | {example.node}
-    entries = [*(replay.service_entries(service) if service else ()), *_fault_entries(measurements)]
+    entries = [*(replay.service_entries(service, example.until) if service else ()), *_fault_entries(measurements)]
+    entries = [entry for entry in entries if example.containers or entry["kind"] not in ROUTINE]
     # Without a record, every node matters.
-    entries += replay.node_entries(nodes if example.node or not example.counted else replay.nodes_at(math.inf))
+    shown_nodes = nodes if example.node or not example.counted else replay.nodes_at(math.inf)
+    entries += [*replay.node_entries(shown_nodes), *replay.silence_entries(shown_nodes, example.until)]
     entries += _runtime_entries(
         {container.id: lives[container.id] for container in containers if container.id in lives}
     )
@@ -103,7 +106,7 @@ def _history(
     if example.found is not None:
         entries.append({"at": None, "kind": "audit", "found": example.found})
     omitted = max(0, len(entries) - MAX_ENTRIES)
-    del entries[1 : 1 + omitted]
+    entries = _shortened(entries, omitted)
     for entry in entries:
         entry["earlier"] = entry["at"] is not None and entry["at"] < example.since
         entry["at"] = entry["at"] and round(entry["at"] - replay.origin, 3)
@@ -116,6 +119,16 @@ def _history(
             :2
         ],
     }
+
+
+def _shortened(entries: list[Entry], excess: int) -> list[Entry]:
+    """Leave out the earliest routine entries, and others only if that is not enough. The first and last ones stay."""
+    dropped = sorted(range(1, len(entries) - MAX_ENTRIES // 2), key=lambda index: entries[index]["kind"] not in ROUTINE)
+    kept = sorted(set(range(len(entries))).difference(dropped[:excess]))
+    return [
+        entries[index] | ({"gap": gap} if (gap := index - previous - 1) else {})
+        for previous, index in itertools.pairwise([-1, *kept])
+    ]
 
 
 def _fault_entries(measurements: Measurements) -> Iterator[Entry]:

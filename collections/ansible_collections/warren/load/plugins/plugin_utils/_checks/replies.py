@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.checks.events import WRONG_REPLY
@@ -57,7 +58,8 @@ def wrong_replies(evidence: Evidence) -> Iterator[Finding]:
 def _wrongly_returned(miss: Missed) -> Example | None:
     for event in miss.replay.of_kind(WRONG_REPLY):
         if service := miss.named([event["name"]]):
-            return Example(service, since=service.writes[-1].sent, until=event["at"])
+            since = max((write.sent for write in service.writes if write.sent <= event["at"]), default=-math.inf)
+            return Example(service, since=since, until=event["at"], containers=bool(event["container"]))
     return None
 
 

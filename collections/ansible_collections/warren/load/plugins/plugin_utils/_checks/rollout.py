@@ -98,7 +98,7 @@ def not_stopped(evidence: Evidence) -> Iterator[Finding]:
     """Report retired containers that are still recorded as running, unless any was seen running on a worker."""
     if evidence.count("retired.not_stopped"):
         return
-    severity, because = "warning", "Either their workers did not stop them, or the workers did not report it."
+    severity, because = "warning", "Their workers could not be observed, so it is unknown whether they stopped."
     if evidence.count("retired.observed"):
         severity, because = "note", "The workers that could be observed did stop them, but did not report it."
         if evidence.count("hollow.limits.forgotten_stops"):

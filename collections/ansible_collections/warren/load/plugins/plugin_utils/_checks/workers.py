@@ -6,6 +6,8 @@
 from __future__ import annotations
 
 import dataclasses
+import math
+import typing as t
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import other_than_timeouts
@@ -22,17 +24,44 @@ from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence impo
     for_each_fault,
     format_counts,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import texts_at, value_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import texts_at, tree_at, value_at
 
 from .base import Check
-from .examples import of_node, unsettled_service
+from .examples import Example, Missed, of_node, unsettled_service
 from .planned import Planned, hits, hits_sole_manager, silences
 
 
 def workers_gone(evidence: Evidence) -> Iterator[Finding]:
     if lost := texts_at(evidence.measurements, "workers.lost_names"):
         sentence = f"Warren lost {folded(lost)}: ready at the start of the run, but not at its end"
-        yield Finding("workers-gone", "problem", sentence, families=["workers"], objective="workers-kept")
+        because = ""
+        if silent := evidence.counts("workers.silent"):
+            names, seconds = folded(list(silent)), min(silent.values())
+            because = f"Warren recorded no new heartbeat of {names} for at least {seconds} s."
+        yield Finding("workers-gone", "problem", sentence, because, families=["workers"], objective="workers-kept")
+
+
+@for_each_fault
+@about("workers")
+def not_back(evidence: Evidence) -> Iterator[Finding]:
+    """Say how Warren listed the workers that were not back when the recovery step ended."""
+    if "workers-back" not in evidence.missed or not evidence.get("loss.returned.at_least"):
+        return
+    statuses = {row["node"]: row["status"] for row in evidence.table("recovery.changes")}
+    unready = sum(status != "ready" for status in statuses.values())
+    if unready != evidence.count("recovery.workers") - evidence.count("recovery.ready_end"):
+        return  # only the first changes are stored
+    by_status: dict[object, list[str]] = {}
+    for node, back_at in tree_at(evidence.measurements, "recovery.back").items():
+        if back_at is None:
+            by_status.setdefault(statuses.get(node, "ready"), []).append(node)
+    listings = [
+        f"{folded(nodes)} as {status}{', but without a new heartbeat' if status == 'ready' else ''}"
+        for status, nodes in by_status.items()
+    ]
+    if listings:
+        sentence = f"{evidence.read('loss.returned')} s after the fault, Warren listed {', and '.join(listings)}"
+        yield Finding("workers-not-back", "problem", sentence, objective="workers-back")
 
 
 @about("containers", "workers", "crash")
@@ -135,6 +164,12 @@ def lost_workers(evidence: Evidence) -> Iterator[Finding]:
         )
 
 
+def _last_back(miss: Missed) -> Example | None:
+    back_times = tree_at(miss.measurements, "recovery.back")
+    last = max(back_times, key=lambda node: t.cast("float | None", back_times[node]) or math.inf, default="")
+    return Example(node=last) if last else None
+
+
 _TARGET = of_node("loss.targets")
 CHECKS = {
     "workers-kept": Check(
@@ -144,5 +179,5 @@ CHECKS = {
     "worker-detection": Check(_loses_worker, _TARGET),
     "replicas-restored": Check(_loses_worker, _TARGET, lambda fault: value_at(fault, "loss.touched") == 0),
     "replicas-missing": Check(example=unsettled_service("recovery")),
-    "workers-back": Check(_workers_return),
+    "workers-back": Check(_workers_return, _last_back),
 }

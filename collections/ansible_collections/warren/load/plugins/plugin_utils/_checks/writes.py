@@ -10,6 +10,7 @@ from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import LOST_UPDATES
 from ansible_collections.warren.load.plugins.module_utils.checks.writer import RPCS
+from ansible_collections.warren.load.plugins.module_utils.checks.writes import DELETE
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, POWER_LOSS
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import NOTICE, Evidence, Finding, about
@@ -100,7 +101,9 @@ def _describe_race(race: Measurements) -> Iterator[str]:
         for write in rows_at(race, "writes")
     ]
     yield f"{' and '.join(writes)}."
-    yield f"GetService then returned {fields_text(tree_at(race, 'record'))}."
+    was_deleted = any(write["kind"] == DELETE for write in rows_at(race, "writes"))
+    lead_in = "The deleted service came back: " if was_deleted else ""
+    yield f"{lead_in}GetService then returned {fields_text(tree_at(race, 'record'))}."
 
 
 @about("writes")

@@ -216,7 +216,7 @@ def _findings(document: Results, duration: float | None, notes: list[str], secre
 def _histories(
     judgements: list[Judgement], measurements: Measurements, journal: Path | None, lives: Mapping[str, Entry]
 ) -> dict[str, History]:
-    """Return the histories of the misses, and add the fields of the wrong replies to ``measurements``."""
+    """Return the histories of the misses, and add what only the journal has to ``measurements``."""
     misses = [row for row in judgements if row.get("failing") and row["verdict"] in ("fail", "invalid")]
     events = read_intact(journal, Tally()) if misses and journal else []
     if not events:
@@ -224,6 +224,8 @@ def _histories(
     replay = Replay(events)
     if wrong := histories.wrong_replies(replay):
         measurements["replies"] = {**tree_at(measurements, "replies"), **wrong}
+    if silent := replay.silences(texts_at(measurements, "workers.lost_names")):
+        measurements["workers"] = {**tree_at(measurements, "workers"), "silent": silent}
     return histories.build(misses, measurements, replay, lives)
 
 

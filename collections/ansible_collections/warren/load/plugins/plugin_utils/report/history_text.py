@@ -5,21 +5,24 @@
 
 from __future__ import annotations
 
+import itertools
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.checks.fields import Difference, describe
 from ansible_collections.warren.load.plugins.module_utils.checks.writes import ACKNOWLEDGED, REFUSED
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, pluralize, truncate_list
+from ansible_collections.warren.load.plugins.plugin_utils.results.replay import ROUTINE
 
 from .model import Story
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
+    from collections.abc import Callable, Iterable, Sequence
 
     from ansible_collections.warren.load.plugins.plugin_utils.results.model import History
     from ansible_collections.warren.load.plugins.plugin_utils.results.replay import Entry
 
-MAX_BRIEF = 10  # lines outside of the page
+MAX_BRIEF = 10  # entries outside of the page
+MIN_ROUTINE = 3  # of those, if there are as many
 MIN_CONTEXT = 2  # lines from before the trouble began
 ID_CHARS = 8
 _FAULTS = {
@@ -52,29 +55,37 @@ def story(history: History, shown: Sequence[str] = ()) -> Story:
         return [(time.rjust(width + 2), text) for time, text in (*timed, *(("", text) for text in said))]
 
     subject = {"canary": "the canary {}, a service without replicas", "service": "the service {}", "node": "{}"}
-    whole: list[Entry | int] = list(entries)
-    if history["omitted"]:
-        whole.insert(1, history["omitted"])
+    gaps = [entry.get("gap", 0) for entry in entries]
+    if gaps[1:] and not any(gaps):  # earlier releases left out the entries after the first
+        gaps[1] = history["omitted"]
     return Story(
         f"History of {subject[history['kind']].format(history['subject'])}",
-        lines(_brief(entries, history["omitted"])),
-        lines(whole),
+        lines(_with_gaps(entries, gaps, _decisive(entries))),
+        lines(_with_gaps(entries, gaps, range(len(entries)))),
     )
 
 
-def _brief(entries: list[Entry], omitted: int) -> list[Entry | int]:
-    """Return the first entry, the beginning of the trouble and the end, with the number of entries in each gap."""
-    last = len(entries) - 1
-    start = next((index for index, entry in enumerate(entries) if not entry["earlier"]), last)
-    start = max(1, min(start - MIN_CONTEXT, len(entries) - MAX_BRIEF + 1))
-    kept = sorted({0, *range(start, min(last, start + MAX_BRIEF - 3)), max(0, last - 1), last})
+def _decisive(entries: Sequence[Entry]) -> list[int]:
+    """Return the indexes to show: both ends, the writes and the like, and the routine events of the trouble."""
+    if len(entries) <= MAX_BRIEF:
+        return list(range(len(entries)))
+    inner = range(1, len(entries) - 1)
+    routine = [index for index in inner if entries[index]["kind"] in ROUTINE]
+    trouble = [index for index in routine if not entries[index]["earlier"]]
+    room = MAX_BRIEF - 2
+    others = [index for index in inner if index not in routine][len(trouble[:MIN_ROUTINE]) - room :]
+    room -= len(others)
+    if trouble and room >= MIN_ROUTINE + MIN_CONTEXT:
+        trouble = [index for index in routine if index not in trouble][-MIN_CONTEXT:] + trouble
+    return sorted({0, *others, *trouble[:room], len(entries) - 1})
+
+
+def _with_gaps(entries: Sequence[Entry], gaps: Sequence[int], kept: Iterable[int]) -> list[Entry | int]:
+    """Return the kept entries, with the number of events in each gap. ``gaps`` are those before each entry."""
     chosen: list[Entry | int] = []
-    for previous, index in zip([-1, *kept], kept, strict=False):
-        gap = index - previous - 1 + (omitted if previous == 0 else 0)
-        if gap == 1 and not omitted:
-            chosen.append(entries[index - 1])
-        elif gap:
-            chosen.append(gap)
+    for previous, index in itertools.pairwise([-1, *kept]):
+        between, unknown = entries[previous + 1 : index], sum(gaps[previous + 1 : index + 1])
+        chosen += [len(between) + unknown] if unknown or between[1:] else between
         chosen.append(entries[index])
     return chosen
 
@@ -102,7 +113,9 @@ def _write(entry: Entry) -> str:
 
 
 def _value(value: object) -> str:
-    return " ".join(f"{key}={text!r}" for key, text in sorted(value.items())) if isinstance(value, dict) else str(value)
+    if not isinstance(value, dict):
+        return str(value)
+    return " ".join(key if text is None else f"{key}={text!r}" for key, text in sorted(value.items())) or "empty"
 
 
 def _record(entry: Entry) -> str:
@@ -129,7 +142,10 @@ def _reply(entry: Entry) -> str:
 
 def _node(entry: Entry) -> str:
     names = truncate_list(entry["nodes"], 2) if entry["nodes"][3:] else all_of(entry["nodes"])
-    return f"Warren lists {names} as {entry['status']}" if entry["status"] else f"Warren no longer lists {names}"
+    if not entry["status"]:
+        return f"Warren no longer lists {names}"
+    silence = f", with the same last_heartbeat for {entry['silent']} s" if "silent" in entry else ""
+    return f"Warren lists {names} as {entry['status']}{silence}"
 
 
 def _fault(entry: Entry) -> str:
@@ -152,9 +168,9 @@ def _count(entry: Entry) -> str:
         )
 
     groups = [f"{row['count']} {row['actual'] or 'without a state'} {place(row)}" for row in entry["records"]]
-    assigned = f"lists {truncate_list(groups, 3, ', and ')}" if groups else "has assigned it none"
+    listed = truncate_list(groups, 3, ", and ") or "none with the desired state running"
     nodes = f" (ready nodes: {entry['ready']} of {entry['nodes']})" if entry["nodes"] else ""
-    return f"the service needs {pluralize(entry['wanted'], 'container')}; Warren {assigned}{nodes}"
+    return f"the service needs {pluralize(entry['wanted'], 'container')}; Warren lists {listed}{nodes}"
 
 
 def _said(row: Entry) -> str:

@@ -20,6 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import (
     quantity,
     truncate_list,
 )
+from ansible_collections.warren.load.plugins.plugin_utils._checks.containers import BYSTANDERS
 from ansible_collections.warren.load.plugins.plugin_utils._phases import capacity
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import (
     BUSY,
@@ -35,6 +36,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence impo
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.cpu_shortage import shortages_by_phase
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import present_value
+from ansible_collections.warren.load.plugins.plugin_utils.results.failed_starts import leading_objective
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
@@ -48,6 +50,8 @@ MAX_BRIEF = 100  # the maximum length of a title that the verdict repeats
 # For each family, the setting that gives it more samples.
 _SAMPLES = {"calls": "latency_calls", "memory": "latency_seconds", "leaks": "rounds"}
 _SAMPLES |= dict.fromkeys(("reads", "creates", "containers", "cleanup"), "services")
+# The objectives that count containers which should run and do not, the most telling first.
+_OF_LOST_CONTAINERS = ("replicas-missing", "containers-running", "containers-died", "containers-stable")
 
 
 @dataclasses.dataclass
@@ -103,7 +107,7 @@ def describe(group: Group, document: Results) -> Problem:
     if group.test_bed or not group.rows:
         main = group.test_bed or group.findings[0]
         brief = "" if group.test_bed or main.phase else main.sentence.rstrip(".")
-        effects, (advice, command) = _effects(group.rows, group.findings, [main]), _remedy([main])
+        effects, (advice, command) = [*_effects(group.rows), *_failed_phases(group, [main])], _remedy([main])
         effects += [
             f"This is the known defect {name}: see {DEFECTS[name].reference}."
             for name in main.defects
@@ -166,13 +170,14 @@ def _describe_relapse(group: Group, document: Results) -> Problem:
         title,
         stack=evidence if group.is_crash else (),
         evidence=() if group.is_crash else evidence,
-        effects=[*_effects(group.rows[len(defects) :], group.findings, quoted), link],
+        effects=[*_effects(group.rows[len(defects) :]), *_failed_phases(group, quoted), link],
         brief=title,
     )
 
 
 def _describe_miss(group: Group, document: Results) -> Problem:
     main_row, culprits = group.rows[0], named_causes(group.rows, group.findings, document)
+    repeated = _repeated_objectives(group.rows, document)
     restatements = [
         finding
         for finding in group.findings
@@ -183,6 +188,7 @@ def _describe_miss(group: Group, document: Results) -> Problem:
     stack, details = (details, ()) if group.is_crash else ((), details)
     # Next to a stack or a certain cause, the symptoms add nothing.
     symptoms = restatements if stack else [] if any(finding.role == CAUSE for finding in culprits) else _symptoms(group)
+    symptoms = [finding for finding in symptoms if finding.objective not in repeated or finding.id == BYSTANDERS]
     evidence = [
         *(
             [sentence(main_row["note"], capital=True)]
@@ -208,11 +214,35 @@ def _describe_miss(group: Group, document: Results) -> Problem:
         brief = f"The host was too busy to judge {pluralize(len(group.rows), 'objective')}"
     with_advice = [finding for finding in symptoms if causes.family(main_row) in finding.families and finding.advice]
     step = _next_step(group, [*culprits, *headline, *with_advice], document)
-    effects = _effects(
-        group.rows[1:], group.findings, [finding for finding in symptoms if finding.sentence in evidence[:MAX_EVIDENCE]]
-    )
+    quoted = [finding for finding in symptoms if finding.sentence in list(dict.fromkeys(evidence))[:MAX_EVIDENCE]]
+    unstated = [
+        row
+        for row in group.rows[1:]
+        if causes.objective_id(row) not in repeated
+        if row["verdict"] != "fail" or not any(_states(finding, row) for finding in quoted if finding not in headline)
+    ]
+    effects = [*_effects(unstated), *_failed_phases(group, quoted)]
     effects += _known_defects([*culprits, *headline], main_row, document)
     return Problem(group.verdict, title, stack, list(dict.fromkeys(evidence)), effects, *step, brief)
+
+
+def _repeated_objectives(rows: Sequence[Judgement], document: Results) -> set[str]:
+    """Return the objectives that only count the containers of another miss again."""
+    counts = {
+        causes.objective_id(row): abs(row["value"] - row["limit"])
+        for row in rows
+        if row["verdict"] == "fail" and row["value"] is not None and row["limit"] is not None
+    }
+    main = causes.objective_id(rows[0])
+    names = sorted((name for name in _OF_LOST_CONTAINERS if name in counts), key=lambda name: name != main)
+    repeated = {name for index, name in enumerate(names) if counts[name] in map(counts.get, names[:index])}
+    if main == leading_objective(document["measurements"]):  # each failed start also counts as a change
+        repeated.add("containers-stable")
+    return repeated
+
+
+def _states(finding: Finding, row: Judgement) -> bool:
+    return finding.objective == causes.objective_id(row) and finding.step in ("", row.get("step")) and not finding.phase
 
 
 def _known_defects(findings: Sequence[Finding], miss: Judgement, document: Results) -> Iterator[str]:
@@ -259,13 +289,21 @@ def _details(finding: Finding) -> Sequence[str]:
     return [finding.because] if finding.because and not (finding.advice or finding.defects) else []
 
 
-def _effects(rows: Sequence[Judgement], findings: Sequence[Finding], quoted: Sequence[Finding]) -> list[str]:
-    """Return the sentences that list what else failed or is in doubt. Phases in ``quoted`` are left out."""
+def _failed_phases(group: Group, quoted: Sequence[Finding]) -> Iterator[str]:
+    """Name the failed phases, except those that gave up on a missed objective or on a crashed node."""
+    families = set(map(causes.family, group.rows))
+    for finding in group.findings:
+        is_restated = finding.objective or finding.phase == "bring-up" or families.intersection(finding.families)
+        if finding.phase and finding not in quoted and not is_restated:
+            yield f"The phase {finding.phase} could not finish."
+
+
+def _effects(rows: Sequence[Judgement]) -> list[str]:
+    """Return the sentences that list what else failed or is in doubt."""
     failed_rows = [row for row in rows if row["verdict"] == "fail"]
     stated_rows = failed_rows if len(failed_rows) <= MAX_EVIDENCE else []
     stated = [f"Also: {miss_text(row)}." for row in stated_rows]
     failed = [row["label"] for row in failed_rows if row not in stated_rows]
-    failed += [f"the phase {finding.phase}" for finding in findings if finding.phase and finding not in quoted]
     parts = {"Also failed": failed, "Also in doubt": [row["label"] for row in rows if row["verdict"] != "fail"]}
     return stated + [f"{name}: {truncate_list(labels, MAX_LABELS)}." for name, labels in parts.items() if labels]
 
@@ -286,12 +324,12 @@ def _doubt(group: Group, document: Results) -> Iterator[str]:
     invalid = [row for row in group.rows if row["verdict"] == "invalid"]
     if group.in_doubt:
         row, busy = invalid[0], busy_host(group.findings)
-        subject = "this" if group.verdict == "invalid" else "the results in doubt"
         note = sentence(row["note"], capital=True)
         why = busy.sentence if busy and busy.id == "manager-disturbed" and not document["audit"].get("test_bed") else ""
         if is_failing(row):
-            reassurance = " The failures stand even allowing for that." if group.verdict == "fail" else ""
-            yield f"Warren may not be to blame for {subject}. {why or note}{reassurance}"
+            stands = group.verdict == "fail"
+            outcome = "The failures stand even allowing for that." if stands else "That may explain the miss."
+            yield f"{why or note} {outcome}"
         else:  # it passed, but under less load than planned
             yield f"{note} {why}".strip()
 
@@ -312,7 +350,10 @@ def _next_step(group: Group, findings: Sequence[Finding], document: Results) -> 
         remedy = _remedy(findings)
         if remedy[0] or group.verdict != "fail":
             return remedy
-        profile_advice = "To find the code, run again with -e profile=true." if main_row["direction"] != "equal" else ""
+        # A profile shows where time and memory go. It explains no count, and no wait for one of Warren's timers.
+        is_count = main_row["direction"] == "equal" or causes.has_trait(main_row, "bounded-count")
+        may_help = not (is_count or causes.has_trait(main_row, "from-timers"))
+        profile_advice = "To find the code, run again with -e profile=true." if may_help else ""
         return undeclared.advice_and_command(next(iter(main_row["advice"]), profile_advice))
     if family == "capacity":
         return capacity.undecided_advice(document["measurements"]), ""

@@ -228,7 +228,7 @@ class History(t.TypedDict):
     subject: str
     kind: t.Literal["service", "canary", "node"]
     entries: list[dict[str, t.Any]]  # in order, with ``at`` in seconds since the first create
-    omitted: int  # how many entries after the first are left out
+    omitted: int  # how many entries are left out; an entry's ``gap`` says how many of them came just before it
     said: list[dict[str, t.Any]]  # the workers' errors, which have no time
 
 

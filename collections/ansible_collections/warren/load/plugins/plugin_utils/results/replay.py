@@ -18,10 +18,11 @@ from ansible_collections.warren.load.plugins.module_utils.checks.events import (
     UNDELETED,
     WRONG_REPLY,
 )
+from ansible_collections.warren.load.plugins.module_utils.checks.fields import CANARY_VARIABLES
 from ansible_collections.warren.load.plugins.module_utils.checks.ledger import Ledger
 from ansible_collections.warren.load.plugins.module_utils.checks.writes import ACKNOWLEDGED, CREATE, DELETE, UPDATE
 from ansible_collections.warren.load.plugins.module_utils.common.container_ids import MOVED
-from ansible_collections.warren.load.plugins.module_utils.common.record_watch import NODES, STATES, State
+from ansible_collections.warren.load.plugins.module_utils.common.record_watch import NODES, SILENT, STATES, State
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, ENDED
 
 if t.TYPE_CHECKING:
@@ -32,6 +33,7 @@ if t.TYPE_CHECKING:
     Event = Mapping[str, t.Any]
 
 Entry = dict[str, t.Any]  # one line of a history: ``at``, ``kind``, and the facts of that kind
+ROUTINE = ("record", "runtime")  # the kinds of entry that a long history leaves out first
 MAX_IDS = 2
 
 
@@ -104,15 +106,38 @@ class Replay:
         replicas = service.fields_at(moment).get("replicas")
         return list(self.nodes_at(moment).values()).count("ready") if replicas is None else int(replicas)
 
-    def service_entries(self, service: Service) -> Iterator[Entry]:
+    def silences(self, nodes: Collection[str]) -> dict[str, int]:
+        """Return the longest time in seconds for which each of these nodes was seen with the same last heartbeat."""
+        seen = (item for event in self.of_kind(SILENT) for item in event["seconds"].items() if item[0] in nodes)
+        return dict(sorted(seen))
+
+    def service_entries(self, service: Service, until: float) -> Iterator[Entry]:
         """Yield our writes to a service, and what Warren then returned for it and its containers."""
+        container_ids = {container.id for container in self._containers(service)}
+        others = [entry for event in self._events for entry in _other_entries(event, service, container_ids)]
+        wrong_fields = {
+            field.partition(".")[0]
+            for entry in others
+            if entry["at"] <= until
+            for field, _returned, _written in entry.get("differences", ())
+        }
         namesakes = [other for other in self.ledger.by_id.values() if other.name == service.name] or [service]
         for namesake in namesakes:
-            yield from _write_entries(namesake)
+            yield from _write_entries(namesake, wrong_fields)
         yield from self._container_entries(service)
-        container_ids = {container.id for container in self._containers(service)}
-        for event in self._events:
-            yield from _other_entries(event, service, container_ids)
+        yield from others
+
+    def silence_entries(self, nodes: Collection[str], until: float) -> Iterator[Entry]:
+        """Yield the longest time for which each of these nodes had the same last heartbeat."""
+        events = [event for event in self.of_kind(SILENT) if event["t"] <= until]
+        seen = sorted((seconds, event["t"], node) for event in events for node, seconds in event["seconds"].items())
+        longest = {node: (at, seconds) for seconds, at, node in seen if node in nodes}
+        statuses = functools.cache(self.nodes_at)
+        groups: dict[tuple[float, int, str], list[str]] = defaultdict(list)
+        for node, (at, seconds) in longest.items():
+            groups[at, seconds, statuses(at).get(node, "")].append(node)
+        for (at, seconds, status), names in groups.items():
+            yield {"at": at, "kind": "node", "nodes": sorted(names), "status": status, "silent": seconds}
 
     def node_entries(self, nodes: Collection[str]) -> Iterator[Entry]:
         """Yield the changes of these nodes. A node that is ready from the start has none."""
@@ -143,7 +168,7 @@ def some_ids(ids: Sequence[str]) -> Entry:
     return {"ids": sorted(ids)[:MAX_IDS], "count": len(ids)}
 
 
-def _write_entries(service: Service) -> Iterator[Entry]:
+def _write_entries(service: Service, wrong_fields: Collection[str]) -> Iterator[Entry]:
     is_deleted = service.deleted < math.inf
     for write in service.writes:
         is_superseded = write.kind == DELETE and is_deleted and write.answered == math.inf
@@ -152,7 +177,7 @@ def _write_entries(service: Service) -> Iterator[Entry]:
                 "at": write.sent,
                 "kind": "write",
                 "rpc": _rpc(service, write),
-                "fields": _shown_fields(service, write),
+                "fields": _shown_fields(service, write, wrong_fields),
                 "outcome": write.outcome,
                 "error": "" if write.outcome == ACKNOWLEDGED else write.error,
             }
@@ -167,13 +192,15 @@ def _rpc(service: Service, write: Write) -> str | None:
     return "UpdateServiceImage" if "image" in write.fields and not service.is_canary else "UpdateService"
 
 
-def _shown_fields(service: Service, write: Write) -> dict[str, object]:
-    """Return the fields of an update, and those of a create that say how many containers it needs."""
-    if write.kind != CREATE:
-        return write.fields
-    if service.is_canary:
-        return {}
-    return {"replicas": write.fields["replicas"]} if "replicas" in write.fields else {"mode": write.fields.get("mode")}
+def _shown_fields(service: Service, write: Write, wrong_fields: Collection[str]) -> dict[str, object]:
+    """Return the fields of an update, and those of a create that give its size or that Warren returned wrongly."""
+    fields = dict(write.fields)
+    if write.kind == CREATE:
+        size = "" if service.is_canary else "replicas" if "replicas" in fields else "mode"
+        fields = {name: value for name, value in fields.items() if name == size or name in wrong_fields}
+    if fields.get("env"):
+        fields["env"] = {key: value if key in CANARY_VARIABLES else None for key, value in fields["env"].items()}
+    return fields
 
 
 def _other_entries(event: Event, service: Service, container_ids: set[str]) -> Iterator[Entry]:

@@ -5,9 +5,16 @@
 
 from __future__ import annotations
 
+import time
+
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
+from ansible_collections.warren.load.plugins.module_utils.api.cluster import Answer
+from ansible_collections.warren.load.plugins.module_utils.checks.events import KILLED, WRONG_REPLY
+from ansible_collections.warren.load.plugins.module_utils.checks.writer import Writer
+from ansible_collections.warren.load.plugins.module_utils.checks.writes import ACKNOWLEDGED, CREATE
+from ansible_collections.warren.load.plugins.module_utils.common.record_watch import Changes
 from ansible_collections.warren.load.plugins.module_utils.engine import journal, loop
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.phases import await_containers
@@ -48,7 +55,8 @@ def test_a_missing_replica_shows_the_write_the_records_and_the_count(run_steps, 
 
     run_steps(OneShort(), {"await_2": (await_containers, await_containers.Options(RUN_ID))})
     lines = texts(history_of("containers-running", tmp_path, {}).whole)
-    assert lines[0] == "we sent CreateService (replicas 2): acknowledged"
+    assert lines[0].startswith("we sent CreateService (")
+    assert lines[0].endswith("replicas 2): acknowledged")
     assert lines[1].startswith("Warren created container")
     assert lines[-1].startswith("the service needs 2 containers; Warren lists 1 running on worker-")
 
@@ -73,6 +81,61 @@ def test_a_wrong_reply_shows_the_writes_before_it_and_both_values(run_steps, tmp
     lines = texts(history_of("wrong-replies", tmp_path, {}).whole)
     assert f"we sent UpdateServiceImage (image {IMAGE}-next): acknowledged" in lines
     assert lines[-1] == f"GetService returned image '{IMAGE}' instead of '{IMAGE}-next'"
+
+
+def test_the_brief_history_keeps_every_write_and_leaves_out_routine_events():
+    def write(at, image):
+        sent = {"rpc": "UpdateServiceImage", "fields": {"image": image}, "outcome": ACKNOWLEDGED, "error": ""}
+        return {"at": at, "kind": "write", "earlier": True, **sent}
+
+    def start(at):
+        facts = {"source": "containerd", "event": "start", "code": None, "ids": ["c1"], "count": 1}
+        return {"at": at, "kind": "runtime", "earlier": at < 25, **facts}
+
+    entries = [write(at, f"v{at}") if at % 10 == 0 else start(at) for at in range(40)]
+    lines = texts(story({"subject": "a", "kind": "service", "entries": entries, "omitted": 0, "said": []}).brief)
+    assert [line for line in lines if line.startswith("we sent")] == [
+        f"we sent UpdateServiceImage (image v{at}): acknowledged" for at in (0, 10, 20, 30)
+    ]
+    assert sum(not line.startswith("(") for line in lines) <= MAX_BRIEF
+
+
+def test_a_wrong_field_shows_what_the_create_sent(tmp_path):
+    with Reporter(tmp_path, "read_back", 10, loop.Stop()) as reporter:
+        writer = Writer(reporter)
+        fields = {"name": "canary", "image": "a", "replicas": 0, "env": {"CHANGED": "v0", "TOKEN": "secret"}}
+        writer.end(writer.begin(CREATE, "canary", fields, ""), ACKNOWLEDGED, "s1")
+        wrong = {"name": "canary", "method": "GetService", "differences": [["env.CHANGED", "'v1'", "'v0'"]]}
+        reporter.event(WRONG_REPLY, at=time.time() + 1, container="", found=True, **wrong)
+    assert texts(history_of("wrong-replies", tmp_path, {}).brief) == [
+        "we sent CreateService (env CHANGED='v0' TOKEN): acknowledged",
+        "GetService returned env.CHANGED 'v1' instead of 'v0'",
+    ]
+
+
+def test_an_unfinished_update_shows_a_service_that_kept_its_image(run_steps, tmp_path):
+    class Ignoring(Warren):
+        async def write(self, method, request=None, deadline_s=30.0):
+            is_ignored = method == "UpdateServiceImage"
+            return Answer(None, "manager-1", 1, 0) if is_ignored else await super().write(method, request)
+
+    warren = Ignoring()
+    run_steps(warren, {"update": STEPS["update"]})
+    with Reporter(tmp_path, "kill_containers", 10, loop.Stop()) as reporter:
+        reporter.event(KILLED, since=time.time() + 60, until=None, ids=list(warren.containers))
+    lines = texts(history_of("update-finished", tmp_path, {}, "await").brief)
+    assert f"we sent UpdateServiceImage (image {IMAGE}-next): accepted, but the service kept its image" in lines
+
+
+def test_a_heartbeat_that_stands_still_is_shown_once(tmp_path, virtual_clock):
+    nodes = Warren().nodes
+    with Reporter(tmp_path, "await", 300, loop.Stop()) as reporter:
+        changes = Changes(reporter)
+        for _poll in range(10):
+            changes.take_nodes(nodes)
+            virtual_clock.sleep(10)
+    lines = texts(history_of("workers-kept", tmp_path, {"workers": {"lost_names": ["worker-1"]}}).whole)
+    assert lines == ["Warren lists worker-1 as ready, with the same last_heartbeat for 80 s"]
 
 
 def test_a_failed_write_is_shown_with_its_error(tmp_path):
