@@ -94,7 +94,11 @@ def _history(
     entries = [entry for entry in entries if example.containers or entry["kind"] not in ROUTINE]
     # Without a record, every node matters.
     shown_nodes = nodes if example.node or not example.counted else replay.nodes_at(math.inf)
-    entries += [*replay.node_entries(shown_nodes), *replay.silence_entries(shown_nodes, example.until)]
+    node_entries = (*replay.node_entries(shown_nodes), *replay.silence_entries(shown_nodes, example.until))
+    # A silence also gives the status, so it replaces a change of status in the same poll.
+    entries += {
+        (round(entry["at"]), entry["status"], *sorted(entry["nodes"])): entry for entry in node_entries
+    }.values()
     entries += _runtime_entries(
         {container.id: lives[container.id] for container in containers if container.id in lives}
     )
