@@ -137,7 +137,7 @@ def _downtime_changes(history: History, service: Service) -> list[tuple[float, i
 
 
 def _describe(service: Service, ended: int, moved: int, extra: Counter[str], spread: Spread | None) -> str:
-    changes = [f"{ended} stopped or failed"] if ended else []
+    changes = [f"{ended} ended"] if ended else []
     changes += [f"{moved} moved to another node"] if moved else []
     if not service.is_global:
         changes += [f"{pluralize(extra.total(), 'more was', 'more were')} created"] if extra else []
