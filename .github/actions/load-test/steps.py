@@ -112,7 +112,8 @@ def finish(inputs: Inputs) -> int:
 
 
 def without_runner_paths(report: str, venv: Path) -> str:
-    """Makes the report's commands work in the reader's own checkout."""
+    """Makes the report's commands work in the reader's own checkout, and its links paths in the artifact."""
+    report = re.sub(r"\[(?:[^][\\]|\\.)+\]\(((?:[\w.%-]+/)*logs/[\w.%-]+)\)", r"`\1`", report)
     program = venv / "bin/ansible-playbook"
     for spelling in (str(program), os.path.relpath(program)):
         report = report.replace(shlex.quote(spelling), ".venv/bin/ansible-playbook")

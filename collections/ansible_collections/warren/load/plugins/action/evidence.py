@@ -39,9 +39,11 @@ class ActionModule(ReachingAction):
             sudo_owner.make_folder(target.parent, 0o700)
             target.touch(mode=0o600)
             fetch(self, archive, target)
-            _mask_archive(target, collect_secrets(task_vars, self._templar.template))
-            sudo_owner.hand_over(target)
-            result["fetched"] = str(target)
+            if _mask_archive(target, collect_secrets(task_vars, self._templar.template)):
+                sudo_owner.hand_over(target)
+                result["fetched"] = str(target)
+            else:
+                target.unlink()
         except (AnsibleError, OSError, EOFError, ValueError, tarfile.TarError, zlib.error) as error:
             with contextlib.suppress(OSError):  # the file, or even its folder, may not have been created
                 target.unlink()
@@ -51,12 +53,12 @@ class ActionModule(ReachingAction):
         return result
 
 
-def _mask_archive(path: Path, secrets: Secrets) -> None:
-    """Rewrite the archive to mask the secrets that only the controller knows. Only regular files are kept."""
+def _mask_archive(path: Path, secrets: Secrets) -> int:
+    """Rewrite the archive to mask the secrets that only the controller knows. Return its number of files."""
     tar_bytes, packed = untrusted.decompress(path.read_bytes(), path.name, MAX_UNPACKED_BYTES), io.BytesIO()
     with (
         tarfile.open(fileobj=io.BytesIO(tar_bytes), mode="r:") as source,
-        tarfile.open(fileobj=packed, mode="w:gz") as target,
+        tarfile.open(fileobj=packed, mode="w:gz", compresslevel=6) as target,
     ):
         for number, entry in enumerate(source):
             content = source.extractfile(entry) if entry.isfile() and not entry.issparse() else None
@@ -70,4 +72,6 @@ def _mask_archive(path: Path, secrets: Secrets) -> None:
             safe_entry = tarfile.TarInfo(entry.name)
             safe_entry.size, safe_entry.mtime, safe_entry.mode = len(masked), int(time.time()), 0o600
             target.addfile(safe_entry, io.BytesIO(masked))
+        file_count = len(target.getmembers())
     path.write_bytes(packed.getvalue())
+    return file_count

@@ -27,7 +27,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report import pending_
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import record
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import MISSING, callback_writes
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
-from ansible_collections.warren.load.plugins.plugin_utils.results import sudo_owner
+from ansible_collections.warren.load.plugins.plugin_utils.results import node_logs, sudo_owner
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Record, Results
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets, collect_secrets
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
@@ -73,7 +73,8 @@ class ActionModule(ControllerAction):
             prepare(folder)
             file_errors = self._fetch(options["work_dir"], folder / "samples")
             options["files"], damage_notes = _mask_samples(folder / "samples", secrets)
-            options["files"] += [f"profiles/{path.name}" for path in sorted((folder / "profiles").glob("*"))]
+            for name in ("profiles", node_logs.FOLDER):
+                options["files"] += [f"{name}/{path.name}" for path in sorted((folder / name).glob("*"))]
             file_errors += _write_records(options["records"], folder / "steps", secrets)
             file_notes = [*file_errors, *damage_notes]
             options["findings"] = [*options["findings"], *file_notes]

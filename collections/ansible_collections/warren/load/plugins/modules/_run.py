@@ -50,8 +50,8 @@ stage:
   type: str
   sample: request_capture
 hosts:
-  description: The hosts to delegate RV(stage) to.
-  returned: with RV(stage)
+  description: The hosts to delegate RV(stage) to, or those whose logs a red run keeps.
+  returned: with RV(stage), or with O(stage=conclude)
   type: list
   elements: str
   sample: [manager-1]

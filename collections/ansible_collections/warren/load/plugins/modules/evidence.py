@@ -32,6 +32,10 @@ options:
     description: Whether the archive contains only logs.
     type: bool
     default: false
+  _log_age:
+    description: Private to the collection. Inspects nothing, and packs the logs of the last so many seconds' processes.
+    type: float
+    version_added: 0.10.0
 attributes:
   check_mode:
     description: In check mode it inspects the host but writes no archive.
@@ -62,7 +66,7 @@ seen:
   sample: {disk_free: 5368709120, disk_used: 61.2}
 fetched:
   description: The archive on the controller.
-  returned: with O(fetch_to)
+  returned: with O(fetch_to), unless the archive would be empty
   type: str
   sample: /tmp/manager-1.tar.gz
 """
@@ -81,6 +85,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "path": {"type": "path", "required": True},
     "fetch_to": {"type": "path"},
     "only_logs": {"type": "bool", "default": False},
+    "_log_age": {"type": "float"},
     "_cluster": {"type": "list", "elements": "str"},
 }
 
@@ -88,13 +93,17 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     params = module.params
+    processes, log_age = params["processes"], params["_log_age"]
     try:
-        evidence = diagnostics.inspect_host(params["processes"], params["path"], params["_cluster"])
-        result: dict[str, t.Any] = {"changed": False, "seen": evidence}
+        evidence = None if log_age else diagnostics.inspect_host(processes, params["path"], params["_cluster"])
+        result: dict[str, t.Any] = {"changed": False, "seen": evidence or {}}
         if params["fetch_to"] and not module.check_mode:
             descriptor, result["archive"] = tempfile.mkstemp(prefix="warren-load-", suffix=".tar.gz")
             os.close(descriptor)
-            diagnostics.pack(params["processes"], evidence, result["archive"], params["only_logs"])
+            if evidence:
+                diagnostics.pack(processes, evidence, result["archive"], params["only_logs"])
+            else:
+                diagnostics.pack_recent_logs(processes, log_age, result["archive"])
     except (OSError, TypeError, ValueError) as error:
         module.fail_json(msg=f"This host cannot be inspected: {error}.")
     module.exit_json(**untrusted.clean(result))

@@ -64,7 +64,8 @@ def test_a_missed_objective_fails_the_step(job, sandbox):
     assert (use.success, use.outputs["verdict"]) == (False, "fail")
     assert "Warren load test: FAIL" in use.summary
     assert junit_problems(use)
-    assert "report.html" in job.artifacts[use.outputs["artifact"]]
+    assert {"report.html", "logs/manager-1.log"} <= job.artifacts[use.outputs["artifact"]].keys()
+    assert "`logs/manager-1.log`" in use.summary
 
 
 @pytest.mark.long

@@ -110,12 +110,15 @@ def test_a_run_that_fails_leaves_the_cluster_that_was_there(up: Sandbox) -> None
     bad = [case.get("name") for case in cases if case.find("failure") is not None or case.find("error") is not None]
     assert bad == ["impossible: No service is created."]
 
-    assert {path.name for path in latest.iterdir()} == {"results.json", *REPORTS, "samples", "steps"}
-    assert sorted(results["files"]) == sorted(f"samples/{path.name}" for path in (latest / "samples").iterdir())
+    assert {path.name for path in latest.iterdir()} == {"results.json", *REPORTS, "samples", "steps", "logs"}
+    fetched = [f"{name}/{path.name}" for name in ("samples", "logs") for path in (latest / name).iterdir()]
+    assert sorted(results["files"]) == sorted(fetched)
+    assert "--token (removed)" in (latest / "logs/manager-1.log").read_text(encoding="utf-8")
     assert (up.results / "junit.xml").read_bytes() == (latest / "junit.xml").read_bytes()
     (shown,) = [line for line in run.progress if "Warren Load Test Results" in line]
     lines = re.sub(r"\x1b\[[0-9;]*m", "", shown).strip().splitlines()
     assert lines[1].startswith("✗ Impossible: 10")
+    assert re.fullmatch(rf"Logs: .*/{latest.name}/logs", lines[-2])
     assert re.fullmatch(rf"Report: .*/{latest.name}/report.html", lines[-1])
     assert "drawing it failed" not in (latest / "report.html").read_text(encoding="utf-8")
     assert results["run"]["command"]["playbooks"] == ["playbooks/load-small.yml"]

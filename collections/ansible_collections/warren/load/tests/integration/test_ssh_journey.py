@@ -15,6 +15,18 @@ from ansible_collections.warren.load.tests.support.ssh_hosts import PASSWORD, SU
 OBJECTIVES = Path(__file__).with_name("counts.yml").read_text()
 # Workers of Warren never turn to a new leader, and that is not what is looked at here.
 ELECTION_ONLY = "".join(f"- {{id: {name}, disabled: true}}\n" for name in ("replicas-missing", "containers-stable"))
+IMPOSSIBLE = """
+- id: impossible
+  label: Impossible
+  sentence: No service is created.
+  source: this test
+  statistic: count
+  path: create.created
+  unit: services
+  direction: equal
+  limits: {target: 0}
+  timed: false
+"""
 # Each host wants something else of who logs in.
 LOGINS = {
     "manager-1": Login(umask="077"),
@@ -49,7 +61,14 @@ def test_from_cluster_up_to_cluster_down(tmp_path: Path) -> None:
         hosts.play("cluster-up", **settings)
         assert changed(hosts.play("cluster-up", **settings)) == {"0"}
 
-        hosts.play("load-small", **settings, services=4, replicas=2, warren_load_latency_calls=60)
+        (tmp_path / "objectives.yml").write_text(OBJECTIVES + IMPOSSIBLE)
+        hosts.play("load-small", 2, **settings, services=4, replicas=2, warren_load_latency_calls=60)
+        assert [row["id"] for row in results(hosts)["judgement"]["objectives"] if row["failing"]] == ["impossible"]
+        logs = {path.name: path.read_text() for path in (tmp_path / "results/latest/logs").iterdir()}
+        assert {f"{name}.log" for name in LOGINS} <= logs.keys()
+        tokens = hosts.run("manager-1", "grep -oE '[0-9a-f]{64}' /var/lib/warren-load/manager-1/manager-1/log").split()
+        assert tokens
+        assert not [token for token in tokens for log in logs.values() if token in log]
         resources = results(hosts)["measurements"]["resources"]
         assert {row["name"] for row in resources["managers"] if row["log"]} == set(LOGINS)
         samples = {path.name for path in (tmp_path / "results/latest/samples").iterdir()}

@@ -22,7 +22,7 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
 from ansible_collections.warren.load.plugins.module_utils.node import runtimes, warren_nodes
 
-from . import commands, containerd, host, process_table, targets
+from . import commands, containerd, host, log_ends, process_table, targets
 from .sampler import log_lines, metrics_page
 
 if TYPE_CHECKING:
@@ -32,6 +32,7 @@ if TYPE_CHECKING:
 CPU_SAMPLE_SECONDS = 0.5  # seconds over which CPU use is measured
 HTTP_TIMEOUT = 3.0  # timeout in seconds for fetching a process's metrics or pprof page
 MAX_LOG_BYTES = 8 << 20  # maximum bytes that are read from the end of each log
+LAST_WORDS_BYTES = 1 << 16  # the same, to quote its last lines
 FOREIGN_PAGE = "the port belongs to another process"
 # The purpose of each hard-coded Warren port. Ports 8080 and 7946 are not listed, because they are configurable.
 PORTS = {"9090": "metrics and profiles", "8000": "the ingress", "6060": "a worker's profiles"}
@@ -213,10 +214,6 @@ def _port_owner(port: int, pids: list[int]) -> str:
     return "ours" if any(process_table.is_listening(pid, port) for pid in pids) else "other"
 
 
-def _tail(path: str) -> bytes:
-    return log_lines.tail(path, MAX_LOG_BYTES)
-
-
 def _find_symptoms(path: str, pid: int | None) -> dict[str, Symptom]:
     """Search a log for the symptoms of known problems, and return those found, by name.
 
@@ -250,7 +247,7 @@ def _recent_lines(path: str, pid: int | None) -> list[tuple[bytes, float | None]
     process_age = process_table.age(pid) if pid else None
     written_at = os.path.getmtime(path) if os.path.isfile(path) else None
     lines = []
-    for line in reversed(_tail(path).splitlines()):
+    for line in reversed(log_lines.tail(path, MAX_LOG_BYTES).splitlines()):
         written_at = _timestamp(line) or written_at
         age = None if written_at is None else max(0.0, round(now - written_at, 1))
         predates_process = age and process_age is not None and age > process_age + TIMESTAMP_TOLERANCE
@@ -274,7 +271,39 @@ def _timestamp(line: bytes) -> float | None:
 
 
 def _last_log_lines(path: str) -> list[str]:
-    return [log_lines.format_line(line) for line in _tail(path).decode("utf-8", "replace").splitlines()[-3:]]
+    return [log_lines.format_line(line) for line in _masked_end(path, LAST_WORDS_BYTES).splitlines()[-3:]]
+
+
+def _masked_end(path: str, size: int) -> str:
+    return log_ends.masked_end(lambda count: log_lines.tail(path, count), size)
+
+
+def _log_files(name: str, log: str) -> dict[str, str]:
+    """Return a process's log and the newest of its rotated files, by their names in an archive."""
+    rotated = [file for file in log_lines.rotated_files(log) if not file.endswith(log_lines.PACKED)]
+    return {f"{name}.log": log, **{f"{name}.log.1": file for file in rotated[-1:]}}
+
+
+def _add_logs(archive: tarfile.TarFile, files: Mapping[str, str]) -> None:
+    for name, file in files.items():
+        if text := _masked_end(file, MAX_LOG_BYTES):
+            _add_masked(archive, name, text)
+
+
+def pack_recent_logs(processes: list[dict[str, Any]], max_age: float, target: str) -> None:
+    """Write an archive of the processes' logs, without those that earlier clusters left. Raises OSError.
+
+    A file is packed if it was written in the last ``max_age`` seconds, or is the log of a process with a pid file.
+    """
+    with tarfile.open(target, "w:gz", compresslevel=1) as archive:
+        for spec in processes:
+            current = spec["log_file"] if os.path.exists(spec["pid_file"]) else None
+            files = _log_files(spec["name"], spec["log_file"]).items()
+            _add_logs(archive, {name: file for name, file in files if file == current or _is_recent(file, max_age)})
+
+
+def _is_recent(path: str, max_age: float) -> bool:
+    return os.path.isfile(path) and time.time() - os.path.getmtime(path) <= max_age
 
 
 def pack(processes: list[dict[str, Any]], host_state: HostState, target: str, only_logs: bool = False) -> None:
@@ -282,14 +311,8 @@ def pack(processes: list[dict[str, Any]], host_state: HostState, target: str, on
     fd = os.open(target, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
     with open(fd, "wb") as raw, tarfile.open(fileobj=raw, mode="w:gz") as archive:
         for row in host_state["processes"]:
-            log = row["log_file"]
-            rotated_logs = (
-                [file for file in log_lines.rotated_files(log) if not file.endswith(log_lines.PACKED)] if log else []
-            )
-            for suffix, file in (("", log), *((".1", file) for file in rotated_logs[-1:])):
-                content = _tail(file) if file else b""
-                if content:
-                    _add_to_archive(archive, f"{row['name']}.log{suffix}", content.decode("utf-8", "replace"))
+            if log := row["log_file"]:
+                _add_logs(archive, _log_files(row["name"], log))
         if only_logs:
             return
         pids = {row["name"]: row["pid"] for row in host_state["processes"]}
@@ -340,7 +363,11 @@ def _page_urls(spec: dict[str, Any]) -> dict[str, str]:
 
 
 def _add_to_archive(archive: tarfile.TarFile, name: str, text: str) -> None:
-    content = masked(untrusted.sanitise_text(text)).encode("utf-8", "replace")
+    _add_masked(archive, name, masked(untrusted.sanitise_text(text)))
+
+
+def _add_masked(archive: tarfile.TarFile, name: str, text: str) -> None:
+    content = text.encode("utf-8", "replace")
     entry = tarfile.TarInfo(name)
     entry.size, entry.mtime, entry.mode = len(content), int(time.time()), 0o600
     archive.addfile(entry, io.BytesIO(content))

@@ -25,6 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.masking import masked
 from ansible_collections.warren.load.plugins.module_utils.node import (
     commands,
     isolation,
+    log_ends,
     loop_disk,
     ports,
     process_table,
@@ -417,18 +418,22 @@ def remove(paths: Sequence[str]) -> None:
 
 def log_tail(path: str, lines: int = TAIL_LINES) -> list[str]:
     """Return the log's last lines, with secrets masked and with control characters and usage text removed."""
-    # Mask secrets before selecting the last lines, because a secret may span several lines.
-    return USAGE.sub("", masked(_log_end(path, TAIL_BYTES))).splitlines()[-lines:]
+    text = log_ends.masked_end(lambda size: _last_bytes(path, size), TAIL_BYTES)
+    return USAGE.sub("", text).splitlines()[-lines:]
 
 
 def _log_end(path: str, size: int) -> str:
+    return untrusted.sanitise_text(_last_bytes(path, size).decode("utf-8", "replace"))
+
+
+def _last_bytes(path: str, size: int) -> bytes:
     try:
         with open(path, "rb") as stream:
             stream.seek(0, os.SEEK_END)
             stream.seek(max(0, stream.tell() - size))
-            return untrusted.sanitise_text(stream.read(size).decode("utf-8", "replace"))
+            return stream.read(size)
     except OSError:
-        return ""
+        return b""
 
 
 def _make_directories(paths: list[str]) -> None:

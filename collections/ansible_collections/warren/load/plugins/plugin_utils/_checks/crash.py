@@ -46,7 +46,7 @@ def crashes(evidence: Evidence) -> Iterator[Finding]:
         details, advice = [*stack[:1], *start_crashes.frames(stack)], start_crashes.advice(stack)
         if not stack:
             details = [f"its log says: {line}" for line in texts_at(row, "log.last_lines")]
-        if place := text_at(row, "log.place"):
+        if place := evidence.log_place(row):
             details.append(f"Its log is {place}.")
         verb = "crashed" if stack else "exited"
         if restarts:

@@ -88,7 +88,10 @@ def failed_restarts(evidence: Evidence) -> Iterator[Finding]:
     for episode in fault_episodes.each(evidence.measurements):
         for restart in fault_restarts.recorded(episode):
             if restart.failed:
-                details = [*_reasons(restart), f"Its folder {fault_restarts.snapshot_text(restart)}."]
+                details = [
+                    *_reasons(restart, evidence.kept_logs),
+                    f"Its folder {fault_restarts.snapshot_text(restart)}.",
+                ]
                 yield Finding(
                     "restart-failed",
                     "problem",
@@ -100,11 +103,11 @@ def failed_restarts(evidence: Evidence) -> Iterator[Finding]:
                 )
 
 
-def _reasons(restart: fault_restarts.Restart) -> Iterator[str]:
+def _reasons(restart: fault_restarts.Restart, kept_logs: list[str]) -> Iterator[str]:
     if crash := restart.crash:
         yield from [*crash["stack"][:1], *start_crashes.frames(crash["stack"])]
         yield from (f"Its log says: {line.strip().rstrip('.')}." for line in crash["last_lines"][-1:])
-        yield from start_crashes.log_place(crash)
+        yield from start_crashes.log_place(crash, kept_logs)
         return
     if example := fault_restarts.example_text(restart):
         yield example

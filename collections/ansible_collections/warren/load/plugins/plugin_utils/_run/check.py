@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 import datetime
 import secrets
+import time
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError
 from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS
@@ -123,6 +124,7 @@ def begin(run: Run, host: Host) -> None:
     state.reset(Lifetime.RUN, Lifetime.LOAD)
     state.id = settings["resume"] or f"{datetime.datetime.now(datetime.UTC):%Y%m%d-%H%M%S}-{secrets.token_hex(2)}"
     state.all_ids[state.id] = True
+    state.begun = time.monotonic()
     with run.phase("preflight"):
         if not run.check_mode:
             abort.take_reserve(run)

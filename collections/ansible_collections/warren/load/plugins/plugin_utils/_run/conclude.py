@@ -13,12 +13,12 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import s
 from ansible_collections.warren.load.plugins.module_utils.units import truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 
-from . import abort
+from . import abort, log_keeping
 from .collected_measurements import Outcome
 from .prepare import identity_of
 from .run import Run
 from .stage_host import Host, StageError, require_success
-from .state import Written
+from .state import Result, Written
 
 MAX_HOST_ERRORS = 3  # the maximum number of hosts whose errors from stopping the nodes are quoted
 
@@ -30,14 +30,15 @@ class Verdict(t.TypedDict):
     summarised: bool  # whether the printed summary covers the reason
 
 
-def conclude(run: Run, host: Host) -> None:
+def conclude(run: Run, host: Host) -> Result | None:
     """Judge the run and write its results. If preflight refused the run, only junit.xml is written.
 
     If the caller sets load_summary_at_end, finish() prints the summary, because an error may yet change the verdict.
+    A red run returns the hosts whose logs it keeps. The caller must fetch those, and then call report_logs().
     """
     state = run.state
     if run.check_mode or not (state.plan or state.start_crashes or (run.errors and "preflight" not in run.broken)):
-        return
+        return None
     if run.settings["profile"]:
         state.profiles = host.call("profile_report", _profile_arguments(run))
     outcome = Outcome(run)
@@ -54,8 +55,20 @@ def conclude(run: Run, host: Host) -> None:
             state.judgement = host.call("judge", arguments)
             require_success(state.judgement)
     state.written = None
+    log_hosts: list[str] = []
     try:
         _report(run, host, outcome)
+        log_hosts = log_keeping.choose(run)
+    finally:
+        if not (log_hosts or run.variables.get("load_summary_at_end")):
+            _print_summary(run, host)
+    return {"hosts": log_hosts} if log_hosts else None
+
+
+def report_logs(run: Run, host: Host) -> None:
+    """Write the results again, now that their folder has the nodes' logs."""
+    try:
+        _report(run, host, Outcome(run))
     finally:
         if not run.variables.get("load_summary_at_end"):
             _print_summary(run, host)
@@ -133,7 +146,7 @@ def _report(run: Run, host: Host, outcome: Outcome) -> None:
         "marks": run.marks,
         "plan": state.plan or {},
         "records": outcome.step_records,
-        "findings": [*outcome.findings, *file_notes],
+        "findings": [*outcome.findings, *file_notes, *log_keeping.notes(run)],
         "_print": False,
         "_lives": outcome.lives if any(row.get("failing") for row in state.judgement.get("judgements", ())) else None,
     }

@@ -29,7 +29,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.scenario import select
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.schedule import Schedule
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.selection import PreparedScenario
 from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file, processes
-from ansible_collections.warren.load.plugins.plugin_utils.settings.model import FaultPlan, Settings
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import FaultPlan, Sampler, Settings
 
 from . import cluster_lookup, node_map
 from .listed_hosts import ListedHosts
@@ -90,6 +90,11 @@ class Run:
         if "load_cluster" not in self.variables or self.variables.raw("load_cluster") == CLUSTER_LOOKUP:
             return cluster_lookup.derive(*self.variables.context)
         return t.cast(Settings, dict(self.variables.get("load_cluster")))
+
+    @property
+    def inventory_samplers(self) -> list[Sampler]:
+        """The hosts and processes that the settings describe, including those of workers that did not start."""
+        return self._given_settings["samplers"]
 
     @property
     def looks_for_nodes(self) -> bool:

@@ -26,6 +26,7 @@ from . import (
     faults,
     generators,
     kills,
+    log_keeping,
     node_starts,
     prepare,
     sandbox_hosts,
@@ -141,6 +142,7 @@ RUN_STAGES: dict[str, Callable[[Run, Host], Result | None]] = {
     "end_steps": end_steps,
     "decide_on_restore": faults.decide_on_restore,
     "conclude": conclude.conclude,
+    "report_logs": conclude.report_logs,
     "remove_sandbox_hosts": sandbox_hosts.remove,
     "finish": conclude.finish,
     "record_error": record_error,
@@ -168,6 +170,7 @@ HOST_STAGES: dict[str, Callable[[Run, Host, str], None]] = {
     "request_capture": capture_requests.request_capture,
     "signal_steady_load": capture_requests.signal_steady_load,
     "collect": collect,
+    "keep_logs": log_keeping.keep,
 }
 # No rescue section catches a failure of these stages, so Ansible would skip the cleanup and leave the nodes running.
 UNRESCUED = (

@@ -24,6 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.start_crash impor
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import PlanData
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.selection import PreparedScenario
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Process
 
 from .reserve import NO_SPACE, Reserve
 
@@ -232,6 +233,7 @@ class State:
     manager_starts = StoredValue[dict[str, int]](Lifetime.CHECK, {})
 
     id = StoredValue(Lifetime.RUN, "")
+    begun = StoredValue(Lifetime.RUN, 0.0)  # before any node was started, by the controller's monotonic clock
     # When resuming a killed run, the results of the steps that it had already finished.
     resumed = StoredValue[dict[str, Result]](Lifetime.RUN, {})
     to_clean_up = StoredValue(Lifetime.RUN, "")  # the run's id, for as long as Ctrl-C must be followed by a cleanup
@@ -258,6 +260,7 @@ class State:
     profiles = StoredValue[Result](Lifetime.LOAD, {})
     judgement = StoredValue[Result](Lifetime.LOAD, {})
     report = StoredValue[Result](Lifetime.LOAD, {})
+    logs_to_keep = StoredValue[dict[str, list[Process]]](Lifetime.LOAD, {})  # by host
     written = StoredValue[Written | None](Lifetime.LOAD, None)
 
     def __init__(self, folder: Path | None = None) -> None:
@@ -296,6 +299,7 @@ class State:
         self.worker_lines = FileMapping[list[str]](load / "worker-lines")  # what a step last printed of those
         self.faults = FileMapping[Fault](load / "faults")
         self.kills = FileMapping[Result](load / "kills")  # by step, the containers that it chose
+        self.unkept_logs = FileMapping[str](load / "unkept-logs")  # by host, the reason
         self.errors = FileMapping[Error](load / "errors")
         self.capture_errors = FileMapping[str](load / "capture-errors")  # errors from forwarding profiling requests
 

@@ -157,13 +157,14 @@ def count(run: Run, host: Host) -> None:
     # Once the load has started, only an unreachable host is excused.
     unexcused = [name for name, worker in missing.items() if worker["after_fault"] and not worker["unreachable"]]
     unexcused = unexcused or [name for name in missing if name in run.state.start_crashes]  # crashes never are
+    logs = "" if run.variables.get("bring_up_run") else _logs_note(run, missing)  # a red run's results have them
     if unexcused or len(missing) == total > 0:
         names = unexcused or list(missing)
-        raise StageError(f"{folded(names)} did not start. {missing[names[0]]['reason']}{_logs_note(run, missing)}")
+        raise StageError(f"{folded(names)} did not start. {missing[names[0]]['reason']}{logs}")
     if len(missing) > limit:
         raise StageError(
             f"{folded(missing)}: more workers are missing than the {limit} that warren_load_missing_workers allows: "
-            f"repair them or raise it.{_logs_note(run, missing)}"
+            f"repair them or raise it.{logs}"
         )
     if join_summary or missing:
         host.say(f"{total - len(missing)} of {pluralize(total, 'worker')} ready. {join_summary}".strip())

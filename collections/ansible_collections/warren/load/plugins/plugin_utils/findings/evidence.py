@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives import (
     undeclared,
 )
 from ansible_collections.warren.load.plugins.module_utils.units import pluralize
-from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes
+from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes, node_logs
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     Measurement,
     count_at,
@@ -173,6 +173,7 @@ class Evidence:
         self.environment = tree_at(document, "environment")
         self.marks = texts_at(document, "run.marks")
         self.phases = rows_at(document, "run.phases")
+        self.kept_logs = node_logs.kept(document)
         self.keep = bool(lookup(document, "run.keep"))
         self.pulled_before = lookup(document, "run.settings.image_pull") == "before"
         self.scenario = text_at(document, "run.scenario") or "load"
@@ -190,6 +191,10 @@ class Evidence:
         self.unjudged = [
             entry for entry in rows_at(document, "judgement.objectives") if entry.get("verdict") == "not judged"
         ]
+
+    def log_place(self, row: Measurements) -> str:
+        """Say where the log of a sampled process can be read, or return "" if that is unknown."""
+        return node_logs.place(self.kept_logs, *(text_at(row, key) for key in ("name", "log.place", "host")))
 
     def get(self, path: str) -> object:
         """Return whatever is stored at a path such as ``await.placement``, or None."""

@@ -100,4 +100,4 @@ def _files_text(row: Measurements, kind: str) -> str:
 
 def _longest_line(row: Measurements) -> str:
     size, text = (value_at(row, "log.longest.bytes") or 0.0) / 1024, text_at(row, "log.longest.text")
-    return f" The longest line of {text_at(row, 'log.place')} has {quantity(size, 'KB')}: {text[:60]}"
+    return f" The longest line of its log has {quantity(size, 'KB')}: {text[:60]}"

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import os
 import typing as t
+from pathlib import PurePath
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, MANUAL
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import reservation
@@ -25,11 +26,12 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.set_report import GATE, SCHEMA, with_blocks
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports, wording
-from ansible_collections.warren.load.plugins.plugin_utils.report.banner import problem_lines, render
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import logs_lines, problem_lines, render
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.layout import report_page
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import current_suite
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case, CaseState, Report
 from ansible_collections.warren.load.plugins.plugin_utils.report.problem_text import MAX_EVIDENCE
+from ansible_collections.warren.load.plugins.plugin_utils.results import node_logs
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import encode, write
 
 from . import part_warnings
@@ -85,6 +87,7 @@ def report(series: Series, plan: Qualification) -> Scorecard:
         headline=f"{wording.SIGNS[verdict]} {headline}",
         sentence=reason,
         problems=tuple(problems),
+        logs=[path for part in parts if not part.green for path in _log_paths(part, series.folder)],
         warnings=warnings,
         sections=[*_sections(rows, parts, caveats, texts), *_defect_sections(plan, parts)],
         suite=current_suite([*map(_case, rows), with_blocks(gate, reason, problems)], verdict=verdict),
@@ -225,7 +228,8 @@ def lines(card: Scorecard, path: str, columns: int = WIDTH) -> list[Line]:
     ]
     title: Line = [(f"━━ {card.title} ".ljust(columns, "━"), "title")]
     body = [line for block in blocks if block for line in ([], *block)]
-    return [title, *with_command(card.subject, "", "", columns), *body, [(f"Report: {clean(path)}", "")]]
+    logs = logs_lines(card, PurePath(path).parent)
+    return [title, *with_command(card.subject, "", "", columns), *body, *logs, [(f"Report: {clean(path)}", "")]]
 
 
 def _target_lines(rows: Sequence[Score], columns: int) -> Iterator[Line]:
@@ -277,6 +281,12 @@ def _case(row: Score) -> Case:
 
 def _page_path(part: PartResult | None, home: Path) -> str | None:
     return os.path.relpath(part.folder / reports.PAGE, home) if part and part.folder else None
+
+
+def _log_paths(part: PartResult, home: Path) -> list[str]:
+    if not (part.run and part.folder):
+        return []
+    return [os.path.relpath(part.folder / path, home) for path in node_logs.kept(part.run.document)]
 
 
 def _row_data(row: Score, home: Path) -> dict[str, object]:

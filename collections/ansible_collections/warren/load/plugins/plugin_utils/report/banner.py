@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import itertools
 import typing as t
+from pathlib import PurePath
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.undeclared import advice_and_command
 from ansible_collections.warren.load.plugins.plugin_utils._common import shell
@@ -109,6 +110,12 @@ def problem_lines(problem: Problem, columns: int = WIDTH, max_evidence: int | No
         yield from with_command(problem.advice, problem.command, "  Next: ", columns)
     if problem.repeat:
         yield from with_command("To repeat only this part", problem.repeat, "  ", columns)
+
+
+def logs_lines(report: Report, folder: PurePath, indent: str = "") -> list[Line]:
+    """Return a line for each folder with kept logs. ``folder`` is that of the report, as it should be printed."""
+    folders = dict.fromkeys((folder / path).parent for path in report.logs)
+    return [[(f"{indent}Logs: {clean(path)}", "")] for path in folders]  # never wrapped, so that they can be copied
 
 
 def figure_lines(document: Results) -> list[Line]:
@@ -289,6 +296,7 @@ def _verdict(report: Report, path: str, label: str) -> Iterator[Line]:
         yield [("Verdict: ", ""), (report.headline, report.style)]
         yield from wrapped(report.sentence, "  ")
     if path:
+        yield from logs_lines(report, PurePath(path), "  ")
         # A long path is never wrapped, so that it can be copied.
         prefix = f"  {label} "
         if width(prefix + clean(path)) > MAX_TABLE_WIDTH:

@@ -26,6 +26,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence impo
     REAL_WORKERS,
     Finding,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results import node_logs
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import MEANING
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, require, rows_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import AnatomyRow, Results
@@ -75,6 +76,7 @@ def content(document: Results) -> Report:
         green=bool(judgement.get("green")),
         headline=headline,
         sentence=reason,
+        logs=node_logs.kept(document),
         trust=_trust(document, reported),
         problems=_with_fallback_advice(reported),
         warnings=_warnings(findings, reported),

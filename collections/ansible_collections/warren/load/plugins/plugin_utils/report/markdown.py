@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 import typing as t
+import urllib.parse
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
@@ -15,6 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import R
 
 from .banner import render, section_lines
 from .content import content
+from .wording import log_labels
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Section, Table
@@ -44,7 +46,8 @@ def markdown(document: Results) -> str:
 
 def report_markdown(report: Report) -> str:
     """Return any report as Markdown. A run's metrics and environment are put in collapsed sections."""
-    lines = [*_head(report), *_problems(report.problems), *_objectives(report.objectives), *_findings(report.findings)]
+    lines = [*_head(report), *_problems(report.problems), *_logs(report.logs)]
+    lines += [*_objectives(report.objectives), *_findings(report.findings)]
     for section in report.sections:
         lines += _section(section)
     if report.anatomy:
@@ -150,6 +153,11 @@ def _problems(problems: t.Sequence[Problem]) -> list[str]:
         lines += _nested(clean(problem.command), "sh") if problem.command else []
         lines += ["  - To repeat only this part:", *_nested(clean(problem.repeat), "sh")] if problem.repeat else []
     return ["**What went wrong**", "", *lines, ""] if lines else []
+
+
+def _logs(paths: t.Sequence[str]) -> list[str]:
+    links = (f"[{escaped(label)}]({urllib.parse.quote(path)})" for label, path in log_labels(paths))
+    return [f"**Logs**: {', '.join(links)}", ""] if paths else []
 
 
 def _objectives(rows: t.Sequence[Objective]) -> list[str]:

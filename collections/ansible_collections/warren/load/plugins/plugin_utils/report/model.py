@@ -159,6 +159,8 @@ class Report:
     sections: Sequence[Section] = ()
     links: Sequence[Note] = ()
     """The navigation links of the HTML page."""
+    logs: Sequence[str] = ()
+    """The nodes' logs that were kept, as paths relative to the report's folder."""
     chart_legend: str = ""
     playbook: str = "report"
     """The playbook that renders the HTML page again."""

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import typing as t
+from pathlib import PurePath
 
 from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import (
@@ -23,7 +24,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence impo
     NOTICE,
 )
 
-from .banner import problem_lines
+from .banner import logs_lines, problem_lines
 from .problem_text import MAX_EVIDENCE
 from .wording import FINDING_SIGNS
 
@@ -45,6 +46,7 @@ def summary(report: Report, path: str = "", columns: int = WIDTH) -> list[Line]:
         *_text(report.sentence, "  ", columns),
     ]
     if path:
+        verdict += logs_lines(report, PurePath(path).parent)
         verdict.append([("Report: ", ""), (clean(path), "")])  # never wrapped, so that it can be copied
     incomplete = report.trust and report.trust.incomplete
     blocks = (

@@ -6,7 +6,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import re
+from collections.abc import Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import IMITATED_WORKER, hollow_repairs
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes, undeclared
@@ -94,6 +95,11 @@ def uncertainty_text(entry: Judgement) -> str:
     sample size of 102.
     """
     return str(entry.get("shown") or "") if undeclared.basis(entry) else ""
+
+
+def log_labels(paths: Sequence[str]) -> list[tuple[str, str]]:
+    """Return (label, path) of each kept log. A scorecard's paths begin with the part, which stays in the label."""
+    return [(re.sub(r"(?:[^/]+/)?logs/(?=[^/]+$)", "", path), path) for path in paths]
 
 
 def sentence(text: str, *, capital: bool = False) -> str:

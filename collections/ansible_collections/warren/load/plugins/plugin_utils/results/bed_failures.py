@@ -22,6 +22,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table
 from ansible_collections.warren.load.plugins.module_utils.objectives.causes import Causes
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, truncate_list
 
+from . import node_logs
 from .measurement import lookup, rows_at, text_at, texts_at, tree_at, value_at
 from .model import Measurements
 
@@ -99,7 +100,7 @@ def _exited_process(measurements: Measurements) -> Measurements:
     killed_names = {fault["target"] for fault in rows_at(measurements, "faults.faults") if fault["kind"] in FATAL}
     for row in rows_at(measurements, "resources.others"):
         if (row["ended"] or row["restarts"]) and row["name"] not in killed_names:
-            log_place = text_at(row, "log.place") or "its log"
+            log_place = node_logs.place((), *(text_at(row, key) for key in ("name", "log.place", "host"))) or "its log"
             failure = f"{row['name']}, a process of the load test and not of Warren, exited during the run"
             return {"kind": OWN_PROCESS, "failure": failure, "remedy": f"See {log_place}, and run again."}
     return {}

@@ -12,6 +12,7 @@ from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds imp
 from ansible_collections.warren.load.plugins.module_utils.node.start_crash import Crash
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, truncate_list
 
+from . import node_logs
 from .fault_exits import own_exits
 from .measurement import count_at, rows_at, text_at, tree_at
 from .model import Measurements
@@ -75,8 +76,9 @@ def evidence(crash: Crash) -> list[str]:
     return frames(crash["stack"]) or [f"its log says: {line.strip()}" for line in crash["last_lines"]]
 
 
-def log_place(crash: Crash) -> list[str]:
-    return [f"Its log is {path}."] if (path := crash.get("log")) else []
+def log_place(crash: Crash, kept_logs: Sequence[str]) -> list[str]:
+    place = node_logs.place(kept_logs, crash["node"], crash.get("log", ""), crash.get("host", ""))
+    return [f"Its log is {place}."] if place else []
 
 
 def text(crash: Crash) -> str:

@@ -24,6 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import number
 from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import Objective, Report
+from ansible_collections.warren.load.plugins.plugin_utils.report.wording import log_labels
 
 from . import plotly_js
 
@@ -55,6 +56,7 @@ def report_page(report: Report, folder: Path) -> bytes:
         headline=_headline_objectives(report),
         mask=lambda value: _map_strings(value, mask),
         href=functools.partial(_href, folder),
+        logs=[(label, urllib.parse.quote(path)) for label, path in log_labels(report.logs)],
         plot=_dot_plot,
         plotly=plotly,
         policy=_content_security_policy([script, plotly.source] if plotly else []),

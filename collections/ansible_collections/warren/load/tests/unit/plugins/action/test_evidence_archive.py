@@ -65,6 +65,11 @@ def test_an_archive_that_cannot_be_masked_is_not_kept(tmp_path):
     assert list(tmp_path.iterdir()) == []
 
 
+def test_an_empty_archive_is_not_kept(tmp_path):
+    assert set(fetch_evidence(repacked(tmp_path, []), tmp_path / "fetched.tar.gz")) == {"seen"}
+    assert list(tmp_path.iterdir()) == []
+
+
 def test_a_folder_that_cannot_be_made_costs_only_the_logs(tmp_path):
     (tmp_path / "results").write_text("a file")
     result = fetch_evidence(repacked(tmp_path, ["manager-1.log"]), tmp_path / "results/diagnosis/fetched.tar.gz")

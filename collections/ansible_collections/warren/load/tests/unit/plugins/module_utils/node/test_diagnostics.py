@@ -43,7 +43,7 @@ def test_of_a_log_that_is_too_long_its_end_is_packed(tmp_path: Path) -> None:
     diagnostics.pack([], {"processes": [{"name": "manager-1", "log_file": str(log)}]}, str(target), only_logs=True)
     with tarfile.open(target) as archive:
         packed = archive.extractfile("manager-1.log").read()
-    assert len(packed) == 8 << 20
+    assert (8 << 20) - 2 * len(line) < len(packed) <= 8 << 20
     assert packed.endswith(b"x\nthe end\n")
 
 

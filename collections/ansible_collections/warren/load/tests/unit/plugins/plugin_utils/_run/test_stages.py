@@ -139,7 +139,7 @@ def test_a_second_error_of_a_phase_does_not_replace_the_first(run):
 def test_the_entry_point_conclude_prints_the_summary_and_verdict_adds_only_a_line(run):
     tasks = Tasks(run(MODULES, LOCKED))
     tasks.host.answers["run_lock"] = failure("Late.")
-    for stage in ("check", "begin", "inspect", "prepare", "conclude"):
+    for stage in ("check", "begin", "inspect", "prepare", "conclude", "report_logs"):
         tasks(stage)
     assert len(tasks.host.summaries) == 1
     tasks("finish")

@@ -711,4 +711,4 @@ def test_cpu_that_explains_a_missed_objective_is_not_also_called_waste():
 def test_a_process_that_exited_shows_the_end_of_its_log_and_the_path():
     row = {"name": "manager-1", "ended": True, "log": {"last_lines": ["Shutting down"], "place": "/var/log/warren"}}
     (finding,) = find({"measurements": {"resources": {"managers": [row]}}, "audit": {}, "run": {}})
-    assert list(finding.details) == ["its log says: Shutting down", "Its log is /var/log/warren."]
+    assert list(finding.details) == ["its log says: Shutting down", "Its log is /var/log/warren on manager-1."]

@@ -46,6 +46,19 @@ def test_summary(name, stored):
     assert text == (CASES / f"{name}.txt").read_text(encoding="utf-8")
 
 
+def test_only_the_logs_of_red_parts_are_linked(green):
+    for run in green.runs.values():
+        run["files"].append("logs/manager-1.log")
+    green.miss("load", "api-latency-p99")
+    card, folder = green.card(), green.series.folder
+    (path,) = card.logs
+    assert path == f"load/{green.runs['load']['run']['id']}/logs/manager-1.log"
+    scorecard.write_all(card, folder)
+    assert f"{path.removesuffix('/manager-1.log')}\nReport: " in (folder / "report.txt").read_text(encoding="utf-8")
+    assert f"[load/manager-1.log]({path})" in (folder / "report.md").read_text(encoding="utf-8")
+    assert f'<a href="{path}">load/manager-1.log</a>' in (folder / "report.html").read_text(encoding="utf-8")
+
+
 def test_every_format_has_the_same_rows(stored):
     red = stored("red")
     card, folder = red.card(), red.series.folder
