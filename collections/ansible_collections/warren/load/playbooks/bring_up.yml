@@ -250,6 +250,12 @@
         - name: Remember the error for the verdict
           ansible.builtin.set_fact:
             bring_up_trouble: "{{ ansible_failed_result.msg }}"
+        - name: Read the manager's side of a failed join
+          ansible.builtin.import_role:
+            name: warren.load.load
+            tasks_from: run/read_manager_log
+            rolespec_validate: false
+          when: bring_up_run | default(false)
         - name: Fail because the cluster is not up
           warren.load._fail:
           when: not (bring_up_run | default(false) or bring_up_restore | default(false))

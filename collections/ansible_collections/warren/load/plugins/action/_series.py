@@ -38,7 +38,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.qualify import (
     parts,
     scorecard,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.qualify.part_results import read_part
+from ansible_collections.warren.load.plugins.plugin_utils.qualify.part_results import no_cluster_came_up, read_part
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Report
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import PAGE
@@ -243,6 +243,7 @@ class ActionModule(ControllerAction):
                 {},
                 dataclasses.replace(launcher, by_side=part_vars, isolations=isolations),
                 display.say,
+                is_decided=lambda: no_cluster_came_up([read_part(series, attempt) for attempt in series.attempts[:1]]),
                 judge=judge,
                 verify=_verifier(children, SCENARIO, part_vars.__getitem__),
                 limit=parts.MAX_AT_ONCE if side_by_side else 1,

@@ -292,6 +292,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.warren.load.plugins.module_utils import symptoms
 from ansible_collections.warren.load.plugins.module_utils.node import identity, start_crash, state_folder, supervision
 
 ARGUMENTS: dict[str, dict[str, object]] = {
@@ -383,6 +384,7 @@ class _Result(t.TypedDict, total=False):
     labels: dict[str, str]
     ready_seconds: float
     _crash: start_crash.Crash
+    _log_tail: list[str]
 
 
 def program_from_params(params: _Params) -> supervision.Program:
@@ -469,6 +471,7 @@ def stop(params: _Params, check_mode: bool) -> _Result:
         return {**result, "running": record is not None}
     failure = supervision.SupervisionError(params["_failure"] or "", supervision.log_tail(params["log_file"] or ""))
     failure.crash = _find_crash(params) if params["_failure"] else None
+    failure.timed_out = not failure.crash
     stopped_and_killed = supervision.stop(pid_file, params["stop_timeout"], wipe, params["ready_ports"])
     if params["_failure"]:
         raise failure
@@ -500,6 +503,8 @@ def query(params: _Params) -> _Result:
     details: _Result = {"pid": record.pid, "labels": record.labels} if record else {}
     if crash := _find_crash(params):
         details["_crash"] = crash
+    if params["log_file"]:
+        details["_log_tail"] = supervision.log_tail(params["log_file"])
     return {"changed": False, "started": False, "stopped": False, "killed": False, "running": bool(record), **details}
 
 
@@ -509,6 +514,12 @@ def send_signal(params: _Params, check_mode: bool) -> _Result:
     if status["running"] and not check_mode:
         supervision.send_signal(params["pid_file"], params["signal"])
     return {**status, "changed": status["running"]}
+
+
+def _symptom(error: supervision.SupervisionError) -> symptoms.Symptom | None:
+    if error.crash:
+        return symptoms.symptom(symptoms.EXITED, str(error))
+    return symptoms.symptom(symptoms.TIMED_OUT, str(error)) if error.timed_out else None
 
 
 def main() -> None:
@@ -535,6 +546,7 @@ def main() -> None:
             log_tail=error.log_tail,
             returncode=error.returncode,
             _crash=error.crash,
+            _symptom=_symptom(error),
             **counts_result,
         )
     except state_folder.StateFolderError as error:

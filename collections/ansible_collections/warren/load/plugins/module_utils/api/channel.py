@@ -286,7 +286,7 @@ def _certificate_names(address: str, name: str, context: ssl.SSLContext, timeout
         except OSError:
             alt_names = ()
     names_text = ", ".join(str(value) for _kind, value in t.cast("t.Any", alt_names))
-    return untrusted.sanitise_line(names_text[:200]) or "no other"
+    return untrusted.sanitise_line(names_text[:200]) or "no name at all"
 
 
 def _rejection_message(address: str, ca_file: str | None, error: ssl.SSLCertVerificationError) -> str:

@@ -19,6 +19,13 @@ from ansible_collections.warren.load.plugins.module_utils.api.images import imag
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.host_trouble import by_reason
 from ansible_collections.warren.load.plugins.module_utils.node.host_report import worker_nodes
+from ansible_collections.warren.load.plugins.module_utils.symptoms import (
+    NO_CONNECTION,
+    NO_WORKERS,
+    WRONG_REPLY,
+    Symptom,
+    symptom,
+)
 from ansible_collections.warren.load.plugins.module_utils.units import clock, pluralize, truncate_list
 
 from .worker_memory import Forecast, MemoryNeed, SpreadClaim, shortage
@@ -99,6 +106,24 @@ def refusals(found: ClusterView, wanted: Requirements) -> list[str]:
         *_host_resource_errors(found, wanted),
         *_memory_errors(found, wanted),
     ]
+
+
+def cluster_symptoms(view: ClusterView, required: Requirements) -> Iterator[Symptom]:
+    """Yield what the cluster answered, for each refusal that is about its members."""
+    if any(_membership_errors(view, required)):
+        for manager in view["managers"]:
+            if not manager["reachable"]:
+                yield symptom(NO_CONNECTION, f"{manager['name']} does not answer")
+        listings = (
+            f"{manager['name']} lists {truncate_list(sorted(manager['voters'] or ())) or 'no server'}"
+            for manager in view["managers"]
+        )
+        text = f"GetClusterInfo does not list every manager as a server: {'; '.join(listings)}"
+        yield symptom(WRONG_REPLY, text, "GetClusterInfo")
+    if any(_worker_errors(view, required)):
+        states = ", ".join(f"{count} {status or 'without a status'}" for status, count in sorted(view["nodes"].items()))
+        ready = f"{len(view['workers_ready'])} of {pluralize(required.workers, 'worker')} as ready"
+        yield symptom(NO_WORKERS, f"ListNodes lists {ready} ({states or 'no node at all'})", "ListNodes")
 
 
 def findings(found: ClusterView, wanted: Requirements, run_id: str | None = None) -> list[str]:

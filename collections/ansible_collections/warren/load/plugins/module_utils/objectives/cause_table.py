@@ -28,7 +28,9 @@ CONNECTION_ERRORS = "connection errors"  # in a log
 
 # The failures of the test bed, as `audit.test_bed.kind` names them. An unproven fault has no row: it explains nothing.
 FULL_DISK, OWN_PROCESS, FOREIGN_SERVICES = "disk", "process", "foreign"
+LOST_HOST = "host"  # neither Ansible nor Warren reaches it any more
 NO_CONTAINERS, NO_LIMITS = "containers", "limits"  # a host cannot start a container, or cannot apply its limits
+BUSY_START = "busy-start"  # a node was not ready in time, on an overloaded host
 UNPROVEN, NOT_UNDONE = "unproven-fault", "active-fault"
 FAULT, START_CRASH, SLOW_MANAGER, SLOW_HARDWARE = "fault", "start-crash", "slow manager", "hardware"
 # A finding that names the families it affects: an error from Warren, or a profile stored by an earlier release.
@@ -67,6 +69,7 @@ _NEED_WORKERS = (
     *("start-p99", "load-held", "replicas-missing", "replicas-restored", "workers-back", "worker-spread"),
     *("rollout", "capacity", "no-leftover", "left-on-hosts", "leaked-containers", "leaked-records", "failed-records"),
 )
+_COUNTED_ON_HOSTS = ("left-on-hosts", "leaked-containers")  # a lost host adds nothing to these
 _WAIT_FOR_COMMITS = (
     "write-latency-p50",
     "write-latency-p99",
@@ -97,6 +100,11 @@ CAUSES = (
     Cause(FULL_DISK, (SYMPTOM, "replies", "writes"), (ev.host_of("manager", "generator"),)),
     Cause(FULL_DISK, _NEED_WORKERS, (ev.host_of("worker", "other"),)),
     Cause(OWN_PROCESS, (HOLLOW,), (ev.has(SYMPTOM),)),
+    Cause(LOST_HOST, ("workers-kept",), same_node=True),
+    Cause(LOST_HOST, ("containerd-answers",)),
+    Cause(LOST_HOST, (*_NEED_THE_API, *_NEED_WORKERS, "workers", "failover"), (ev.host_of("manager"),)),
+    Cause(LOST_HOST, tuple(name for name in _NEED_WORKERS if name not in _COUNTED_ON_HOSTS), (ev.had_containers,)),
+    Cause(LOST_HOST, ("containers",), (ev.no_worker_was_left,)),
     Cause(NO_LIMITS, (*_NEED_WORKERS, "containers")),
     Cause(FOREIGN_SERVICES, (SYMPTOM,)),
     Cause(NOT_UNDONE, (SYMPTOM,)),

@@ -609,6 +609,13 @@ MEASUREMENTS = Fields(
         "agreement": _AGREEMENT,
         "container_trial": Fields(dict.fromkeys(("passed", "error"), Leaf())),
         "manager_starts": Fields(dict.fromkeys(("attempts", "known_panics", "failed_joins"), Leaf("1"))),
+        "start": Fields(
+            {
+                **dict.fromkeys(("cluster", "workers", "create"), Leaf("1")),
+                "text": Leaf(),
+                "logs": Items(Fields({"node": Leaf(), "lines": Items(Leaf())})),
+            }
+        ),
         "start_crashes": Items(
             Fields(
                 {

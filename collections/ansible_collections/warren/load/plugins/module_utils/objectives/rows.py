@@ -83,6 +83,7 @@ SCENARIOS = (
     "capacity",
 )
 SCORECARD = "scorecard"  # among a row's scenarios, it stands for the parts of qualify.yml that have no fault
+FAILED_START = "failed-start"  # and this for a run whose cluster did not come up
 MARKS = ("simulator", "hollow", "shared-host")
 DIRECTIONS = ("below", "above", "equal")
 KINDS = ("read", "write")
@@ -292,7 +293,9 @@ def _parse_row(entry: object, position: int, shape: Fields | None) -> Row:
         "scales": scales,
         "advice": tuple(map(str, _parse_advice(name, entry.get("advice")))),
         "timers": _parse_timers(name, entry.get("timers", 0)),
-        "scenarios": tuple(_parse_choices(name, "scenarios", entry.get("scenarios"), (*SCENARIOS, SCORECARD))),
+        "scenarios": tuple(
+            _parse_choices(name, "scenarios", entry.get("scenarios"), (*SCENARIOS, SCORECARD, FAILED_START))
+        ),
         "marks": ("simulator", *(mark for mark in marks if mark != "simulator")),
         "not_judged_with": {mark: str(reason) for mark, reason in not_judged_with.items()},
     }

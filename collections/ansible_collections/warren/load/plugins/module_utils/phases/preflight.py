@@ -14,6 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.hollow_nodes impor
 from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import is_implemented, unsupported_message
 from ansible_collections.warren.load.plugins.module_utils.checks.preflight_checks import (
     Requirements,
+    cluster_symptoms,
     findings,
     memory_needed,
     no_leader_message,
@@ -25,6 +26,7 @@ from ansible_collections.warren.load.plugins.module_utils.common.retries import 
 from ansible_collections.warren.load.plugins.module_utils.common.withdrawal import failure_text
 from ansible_collections.warren.load.plugins.module_utils.ownership.claim import Claim
 from ansible_collections.warren.load.plugins.module_utils.ownership.claims import Claimant
+from ansible_collections.warren.load.plugins.module_utils.symptoms import NO_CONNECTION, Symptom, symptom
 
 from .cluster_info import read_state
 
@@ -61,6 +63,12 @@ class Options(Requirements):
         return Claimant(self.run_id, self.owner, self.lasts, self.ended) if self.run_id is not None else None
 
 
+class _Refusal(ValueError):
+    def __init__(self, message: str, observed: Symptom | None) -> None:
+        super().__init__(message)
+        self.returned = {"_symptom": observed}
+
+
 async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> dict[str, object]:
     """Check the cluster, and return its state with ``memory``, ``findings`` and ``retries`` added.
 
@@ -77,7 +85,8 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
         if error.method:
             raise
         # Use the inventory's hosts to explain the failure only if the managers were taken from the inventory.
-        raise ValueError(unreachable_message(error.details, options.hosts if options.listed else [])) from error
+        message = unreachable_message(error.details, options.hosts if options.listed else [])
+        raise _Refusal(message, symptom(NO_CONNECTION, f"No manager can be reached: {error.details}")) from error
 
 
 async def _check_and_claim(
@@ -102,7 +111,7 @@ async def _check_and_claim(
             "all its replicas, after cluster-down.yml if cluster-up.yml started them"
         )
     if reasons := refusals(view, options):
-        raise ValueError("\n".join(reasons))
+        raise _Refusal("\n".join(reasons), next(cluster_symptoms(view, options), None))
     if claimant and not options.check_mode:
         await claimant.take(cluster, view["time"], retries)
     del view["claims"]  # any remaining reservations belong to finished runs, so omit them from the result

@@ -16,7 +16,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils import symptoms, untrusted
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.channel import (
     CERTIFICATE_REMEDY,
@@ -27,15 +27,18 @@ from ansible_collections.warren.load.plugins.module_utils.api.channel import (
 )
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster, Manager
 from ansible_collections.warren.load.plugins.module_utils.api.errors import (
+    DeadlineExceeded,
     NoLeader,
     SecurityError,
     Unimplemented,
+    UnlistedLeader,
     Unreachable,
     WarrenError,
+    is_handler_error,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.http2 import HPACK_IMPORT_ERROR
 from ansible_collections.warren.load.plugins.module_utils.api.schema import PROTOBUF_IMPORT_ERROR
-from ansible_collections.warren.load.plugins.module_utils.common import withdrawal
+from ansible_collections.warren.load.plugins.module_utils.common import down_nodes, withdrawal
 from ansible_collections.warren.load.plugins.module_utils.common.observing import most_frequent
 from ansible_collections.warren.load.plugins.module_utils.common.record_watch import watch_records
 from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
@@ -183,14 +186,31 @@ def _disk_state(path: Path | None) -> dict[str, bool]:
     return {"_full_disk": True} if path and state_folder.is_disk_full(str(path)) else {}
 
 
+def _symptom(error: WarrenError) -> symptoms.Symptom:
+    if isinstance(error, SecurityError):
+        cause = getattr(error.__cause__, "verify_message", error.__cause__)
+        text = f"The TLS handshake with the manager failed{f': {cause}' if cause else ''}"
+        return symptoms.symptom(symptoms.WRONG_REPLY, text)
+    if isinstance(error, UnlistedLeader):
+        return symptoms.symptom(symptoms.WRONG_REPLY, "GetClusterInfo names a leader that is none of the managers")
+    if isinstance(error, NoLeader):
+        return symptoms.symptom(symptoms.TIMED_OUT, f"The cluster has no leader: {error.details}")
+    if isinstance(error, Unreachable) and not is_handler_error(error):
+        return symptoms.symptom(symptoms.NO_CONNECTION, f"No manager can be reached: {error.details}")
+    if isinstance(error, DeadlineExceeded):
+        return symptoms.symptom(symptoms.TIMED_OUT, f"{error.method or 'A call'} got no reply in time", error.method)
+    text = f"{error.method or 'A call'} failed with: {error.details or 'no text'} ({error.code})"
+    return symptoms.symptom(symptoms.WRONG_REPLY, text, error.method)
+
+
 def _run_or_fail(module: AnsibleModule, body: Callable[[Stop], t.Any], log: Path | None = None) -> t.Any:
     """Run ``body`` and return its result, or fail the module. The traceback of a bug is written to ``log``."""
     try:
         return run(body)
     except (WarrenError, ValueError, state_folder.StateFolderError) as error:
-        return module.fail_json(
-            msg=untrusted.sanitise_text(error_message(error)), **getattr(error, "returned", {}), **_disk_state(log)
-        )
+        observed = {"_symptom": _symptom(error)} if isinstance(error, WarrenError) else {}
+        details = {**observed, **getattr(error, "returned", {}), **_disk_state(log)}
+        return module.fail_json(msg=untrusted.sanitise_text(error_message(error)), **details)
     except Exception as error:
         log_hint = ""
         if log is not None:
@@ -257,6 +277,7 @@ def run_phase(
                     withdrawal.watching(cluster, reporter, adds_nodes=params.get("dimension") == "nodes")
                     if renews_claim
                     else nullcontext(),
+                    down_nodes.watching(cluster, reporter) if renews_claim else nullcontext(),
                     watch_records(cluster, params["run_id"], reporter) if watching else nullcontext(),
                 ):
                     measurements = await phase(cluster, options, reporter)

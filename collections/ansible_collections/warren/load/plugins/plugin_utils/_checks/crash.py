@@ -14,6 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler.log_lines
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_evidence import Miss
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import CONNECTION_ERRORS, FAULT
 from ansible_collections.warren.load.plugins.module_utils.units import pluralize
+from ansible_collections.warren.load.plugins.plugin_utils.findings import start_rules
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence, Finding, about
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.fault_exits import own_exits
@@ -28,6 +29,24 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import M
 
 from .base import Check
 from .planned import Planned, process_terms, with_needs
+
+_START = ("cluster-starts", "workers-join", "first-create")
+
+
+@about("crash")
+def failed_start(evidence: Evidence) -> Iterator[Finding]:
+    """Say why the cluster did not come up, with a crash's stack or else the ends of the logs."""
+    objective = next((name for name in _START if name in evidence.missed), None)
+    if objective is None:
+        yield from start_rules.crashed_nodes(evidence)
+    elif any(crash["stack"] for crash in start_crashes.recorded(evidence.measurements)):
+        yield from (dataclasses.replace(crash, objective=objective) for crash in start_rules.crashed_nodes(evidence))
+    else:
+        details = [
+            f"{log['node']} logged: {line}" for log in evidence.table("start.logs") for line in texts_at(log, "lines")
+        ]
+        title = text_at(evidence.measurements, "start.text")
+        yield Finding("failed-start", "problem", title, objective=objective, details=details)
 
 
 def _crash_terms(plan: Planned) -> Terms | bool:

@@ -72,7 +72,7 @@ def phases_failed(evidence: Evidence) -> Iterator[Finding]:
 
 
 RULES: tuple[Rule, ...] = (
-    start_rules.crashed_nodes,
+    crash.failed_start,
     start_rules.failed_starts,
     phases_failed,
     measuring_rules.not_as_planned,

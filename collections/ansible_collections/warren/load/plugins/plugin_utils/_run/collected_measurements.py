@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import
 from ansible_collections.warren.load.plugins.plugin_utils.results import fleet_stats, model, process_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Record
 
-from . import abort, builds, container_trial, faults, fold, node_starts, run_notes
+from . import abort, builds, container_trial, faults, fold, node_starts, run_notes, start_blame
 from .cleanup import retired_containers
 from .run import Run
 from .state import Result
@@ -27,6 +27,7 @@ from .worker_kinds import count_workers
 RELEASE = "claim release"
 ABORT = "aborted run"
 TRIAL = "container trial"
+START = "failed start"
 cached = functools.cached_property
 
 
@@ -99,6 +100,8 @@ class Outcome:
             records[ABORT] = cause
         if failed_trial := container_trial.record(self._run):
             records[TRIAL] = failed_trial
+        if busy_start := start_blame.bed_record(self._run):
+            records[START] = busy_start
         return t.cast("dict[str, Record]", records | ({RELEASE: release} if release is not cleanup else {}))
 
     @overridable("load_results")
@@ -167,6 +170,7 @@ class Outcome:
             has_both_kinds=run.workers.mixed,
             required_workers=self.required_workers(),
             start_crashes=node_starts.crashes(run),
+            lost_hosts=state.lost_hosts,
             fault_target=run.fault["role"] if run.fault else "",
             fixed=run.settings["judged_fixed"],
             foreign=not run.settings["ours"],
@@ -175,7 +179,11 @@ class Outcome:
             simulated="simulator" in run.marks,
             profiles_dir=str(run.profiles_dir),
         )
-        folded = fold.fold(run.scenario["steps"], self.records, run.failures, observations)
+        failures = run.failures
+        if start := start_blame.measurement(run):  # the errors' advice is for a cluster of the user's
+            failures |= {phase: f"{start['text']}." for phase in start_blame.PHASES if phase in failures}
+        folded = fold.fold(run.scenario["steps"], self.records, failures, observations)
+        folded["measurements"] |= {"start": start} if start else {}
         folded["measurements"] |= node_starts.measurements(run) | container_trial.measurements(run)
         return folded
 

@@ -10,10 +10,11 @@ import datetime
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import seed_of
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import FAILED_START
 from ansible_collections.warren.load.plugins.module_utils.units import truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 
-from . import abort, log_keeping
+from . import abort, log_keeping, lost_hosts, start_blame
 from .collected_measurements import Outcome
 from .prepare import identity_of
 from .run import Run
@@ -37,14 +38,18 @@ def conclude(run: Run, host: Host) -> Result | None:
     A red run returns the hosts whose logs it keeps. The caller must fetch those, and then call report_logs().
     """
     state = run.state
-    if run.check_mode or not (state.plan or state.start_crashes or (run.errors and "preflight" not in run.broken)):
+    if run.check_mode:
+        return None
+    failed_to_start = state.start_crashes or start_blame.measurement(run) or start_blame.bed_record(run)
+    if not (state.plan or failed_to_start or (run.errors and "preflight" not in run.broken)):
         return None
     if run.settings["profile"]:
         state.profiles = host.call("profile_report", _profile_arguments(run))
+    lost_hosts.find(run, host)
     outcome = Outcome(run)
-    if state.plan:
+    if state.plan or "start" in outcome.measurements:
         arguments = {
-            **run.judge_arguments,
+            **(run.judge_arguments if state.plan else _start_objectives(run, outcome)),
             "measurements": outcome.measurements,
             "audit": outcome.folded["audit"],
             "scale": run.settings["scale"],
@@ -72,6 +77,13 @@ def report_logs(run: Run, host: Host) -> None:
     finally:
         if not run.variables.get("load_summary_at_end"):
             _print_summary(run, host)
+
+
+def _start_objectives(run: Run, outcome: Outcome) -> dict[str, object]:
+    """Return the arguments with which the `judge` module judges only the cluster's start."""
+    measured = {f"start.{name}" for name in outcome.measurements["start"]}
+    rows = [row for row in run.objectives if FAILED_START in row.get("scenarios", ()) and row["path"] in measured]
+    return run.judge_arguments | {"objectives": [row | {"scenarios": []} for row in rows], "changes": None}
 
 
 def _profile_arguments(run: Run) -> dict[str, object]:
@@ -178,7 +190,7 @@ def finish(run: Run, host: Host) -> None:
     """Unlock the cluster, add the errors that came after the results were written, and print the summary."""
     if run.check_mode:
         return
-    run.state.to_clean_up = ""
+    run.state.to_clean_up = run.state.left_running = ""
     reported_error = run.variables.get("load_take_down_trouble")
     for error in [reported_error] if reported_error else _take_down_errors(run):
         run.fail("take-down", error)

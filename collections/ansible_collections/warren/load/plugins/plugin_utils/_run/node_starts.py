@@ -14,6 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, rows_at, texts_at
 
+from . import start_blame
 from .run import Run
 from .stage_host import Host, StageError
 from .state import Result
@@ -42,7 +43,9 @@ def count(run: Run, host: Host) -> None:
 
 def record_failure(run: Run, host: Host) -> None:
     """Record the crash, if any, behind the failure that a rescue section caught while nodes were started."""
-    crash: Crash | None = (run.variables.get("ansible_failed_result") or {}).get("_crash")
+    result = run.variables.get("ansible_failed_result") or {}
+    start_blame.record(run, result, is_worker=run.host in run.state.missing_workers)
+    crash: Crash | None = result.get("_crash")
     if crash:
         if _was_refused(run, crash):
             run.state.failed_joins[run.host] = True

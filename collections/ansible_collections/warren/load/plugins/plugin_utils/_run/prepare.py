@@ -22,7 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import Plan, Profiling
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.schedule import Schedule
 
-from . import faults, generators, guards, memory_fit, owed, planning, run_notes, survey
+from . import faults, generators, guards, memory_fit, owed, planning, run_notes, start_blame, survey
 from .collected_measurements import Outcome
 from .run import Run, merge_objectives
 from .stage_host import Host, StageError, require_success
@@ -45,6 +45,7 @@ def prepare(run: Run, host: Host) -> None:
             state.preflight = host.call("preflight", _preflight_arguments(run))
         if state.preflight.get("failed"):
             _name_unread_hosts(run, host)
+            start_blame.record(run, state.preflight)
         if not run.check_mode:  # in check mode, a failed preflight is shown in the plan instead of raised
             require_success(state.preflight)
         elif run.settings["ours"]:

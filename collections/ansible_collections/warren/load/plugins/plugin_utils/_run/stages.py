@@ -30,6 +30,7 @@ from . import (
     node_starts,
     prepare,
     sandbox_hosts,
+    start_blame,
     steps,
     survey,
     watch,
@@ -164,6 +165,7 @@ STEP_STAGES: dict[str, Callable[[Run, Host, Step], Result | None]] = {
 }
 # These stage functions take the name of the task's delegate_to host as their third argument.
 HOST_STAGES: dict[str, Callable[[Run, Host, str], None]] = {
+    "read_manager_log": start_blame.read_manager_log,
     "watch": watch.watch,
     "ask_worker": steps.ask_worker,
     "kill_victims": kills.kill,

@@ -21,7 +21,9 @@ from ansible import constants
 
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
 from ansible_collections.warren.load.plugins.module_utils.node.start_crash import Crash
+from ansible_collections.warren.load.plugins.module_utils.symptoms import Symptom
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line
+from ansible_collections.warren.load.plugins.plugin_utils.results.bed_failures import LostHost
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import PlanData
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.selection import PreparedScenario
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Process
@@ -116,6 +118,16 @@ class MissingWorker(t.TypedDict):
     reason: str
     unreachable: bool
     after_fault: bool  # whether it was to be restarted after a fault
+
+
+class FailedStart(t.TypedDict):
+    """A failure while a node was started, or while the new cluster was checked."""
+
+    node: str  # "" if a call failed
+    is_worker: bool
+    symptom: Symptom | None
+    code: int | None
+    log: list[str]
 
 
 class Trial(t.TypedDict):
@@ -230,6 +242,8 @@ class State:
     replaces = StoredValue(Lifetime.CHECK, False)  # whether the running cluster is to be replaced
     replaces_kept = StoredValue(Lifetime.CHECK, False)  # whether the new cluster outlives the run, as the old one did
     kept_workers = StoredValue[list[str]](Lifetime.CHECK, [])  # the hosts whose worker needs no start
+    manager_log = StoredValue[list[str]](Lifetime.CHECK, [])  # the end of the first manager's log, after a failed start
+    left_running = StoredValue(Lifetime.CHECK, "")  # what to tell the user after Ctrl-C
     manager_starts = StoredValue[dict[str, int]](Lifetime.CHECK, {})
 
     id = StoredValue(Lifetime.RUN, "")
@@ -257,6 +271,8 @@ class State:
     release = StoredValue[Result](Lifetime.LOAD, {})
     restores = StoredValue(Lifetime.LOAD, False)  # whether the nodes stopped by a fault will be restarted
     steady = StoredValue(Lifetime.LOAD, False)  # whether the profilers have been told that the load is steady
+    nodes_down = StoredValue[list[str]](Lifetime.LOAD, [])  # those that Warren has listed as down in any step
+    lost_hosts = StoredValue[list[LostHost]](Lifetime.LOAD, [])
     profiles = StoredValue[Result](Lifetime.LOAD, {})
     judgement = StoredValue[Result](Lifetime.LOAD, {})
     report = StoredValue[Result](Lifetime.LOAD, {})
@@ -277,6 +293,7 @@ class State:
         self.registries = FileMapping[bool](self.folder / Lifetime.CHECK / "registries")  # see find_registry()
         self.missing_workers = FileMapping[MissingWorker](self.folder / Lifetime.CHECK / "missing-workers")
         self.start_crashes = FileMapping[Crash](self.folder / Lifetime.CHECK / "start-crashes")  # by node
+        self.failed_starts = FileMapping[FailedStart](self.folder / Lifetime.CHECK / "failed-starts")
         self.failed_joins = FileMapping[bool](self.folder / Lifetime.CHECK / "failed-joins")  # by manager
         self.container_trials = FileMapping[Trial](self.folder / Lifetime.CHECK / "container-trials")  # by host
         # The folders `inspected`, `fault_support`, `generators`, `watched` and `collected` have one entry per host.

@@ -16,11 +16,12 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.write_check im
 
 from .failures import failures
 from .part_problems import merged, of_part, with_one_command
-from .part_results import PartResult, read_part
+from .part_results import PartResult, no_cluster_came_up, read_part
 from .parts import POWER_CUT
 from .row_figures import outage_too_short
 from .scores import (
     FAILED,
+    NO_CLUSTER,
     NOT_TESTED,
     PASSED,
     RowState,
@@ -58,6 +59,9 @@ def judge(series: Series, plan: Qualification) -> Outcome:
     for part in [part for part in parts if part.host_error and not plan.only]:
         parts.remove(part)
         plan = plan.without(part.name, _as_clause(t.cast(str, part.host_error)))
+    if no_cluster_came_up(parts):
+        for name in {part.name for part in plan.parts} - {part.name for part in parts}:
+            plan = plan.without(name, NO_CLUSTER)
     failed = failures(parts)
     rows = scores(plan, parts, failed)
     problems = [*merged(parts, failed), *_gaps(plan, parts, rows)]
@@ -124,6 +128,8 @@ def _reason(
     cuts = [row.part.run for row in rows if row.check.id == POWER_CUT and row.state == PASSED and row.part]
     if any(run and not met_deletes(tree_at(run.document, "measurements.audit_writes")) for run in cuts):
         yield "The power cut tested creates, but no deletes."
+    if no_cluster_came_up(parts):
+        return
     if untested := labels(NOT_TESTED):
         yield f"Not tested: {', '.join(untested)}."
     if (ids := untested_ids(plan, parts)) and not plan.only:

@@ -56,6 +56,13 @@ class PartResult:
         return self.run.document["measurements"] if self.run else {}
 
     @property
+    def never_came_up(self) -> bool:
+        """Whether the part ended before its load, because of its cluster."""
+        phases = self.run.document["run"]["phases"] if self.run else []
+        failed = any((phase["name"], phase["status"]) == ("bring-up", "failed") for phase in phases)
+        return "start" in self.measurements or (failed and "create" not in self.measurements)
+
+    @property
     def has_hollow_workers(self) -> bool:
         return self.run is not None and "hollow" in self.run.document["run"].get("marks", ())
 
@@ -100,6 +107,11 @@ def read_part(series: Series, attempt: Attempt) -> PartResult:
     if command:
         problem = dataclasses.replace(problem, advice="Run", command=command)
     return PartResult(attempt.side, "error", False, attempt.seconds, [problem])
+
+
+def no_cluster_came_up(parts: Sequence[PartResult]) -> bool:
+    """Return whether further parts would only fail to start too. A failed worker says nothing about hollow ones."""
+    return bool(parts) and all(part.never_came_up and part.name != WORKER for part in parts)
 
 
 def _judge_leaks(document: Results) -> None:

@@ -42,6 +42,10 @@ def _seconds(run: Measurements, path: str) -> str | None:
     return f"{seconds:.0f} s" if seconds >= 10 else f"{number(round(seconds, 1))} s"
 
 
+def clusters(runs: Runs) -> str:
+    return f"{pluralize(sum('create' in run for run in runs), 'cluster')} came up"
+
+
 def replies(runs: Runs) -> str:
     return f"{_total(runs, 'replies.checked')} checked, {_total(runs, 'replies.wrong')} wrong"
 

@@ -64,8 +64,10 @@ LEAKS = Check(
     figures.kept_counts,
     doubt=figures.large_rise,
 )
+START = Check("start", "Cluster start", "A cluster comes up", NAMES, (), figures.clusters)
 OTHERS = Check("others", "Other checks", "All other checks pass", NAMES, ("process-stability",), figures.others)
 CHECKS = (
+    START,
     Check(
         "replicas",
         "Replica counts",

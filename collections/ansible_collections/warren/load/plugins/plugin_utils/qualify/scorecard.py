@@ -37,10 +37,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 from . import part_warnings
 from .overall_verdict import judge, outcome_text, untested_ids
 from .part_problems import of_part, with_one_command
-from .part_results import PartResult
+from .part_results import PartResult, no_cluster_came_up
 from .parts import LOAD, WORKER
-from .rows import GUIDE
-from .scores import FAILED, KNOWN_DEFECT, NOT_TESTED, PASSED, RowState, Score, untested_defects
+from .rows import GUIDE, START
+from .scores import FAILED, KNOWN_DEFECT, NO_CLUSTER, NOT_TESTED, PASSED, RowState, Score, untested_defects
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -70,7 +70,7 @@ def report(series: Series, plan: Qualification) -> Scorecard:
     headline = verdict.upper()
     if defects and green:
         headline += f", with {pluralize(len(defects), 'known defect')}"
-    caveats = list(_caveats(plan, parts))
+    caveats = [] if no_cluster_came_up(parts) else list(_caveats(plan, parts))
     warnings = [
         dataclasses.replace(warning, sentence=f"{part.name}: {warning.sentence}")
         for part, warning in part_warnings.of_parts(parts)
@@ -90,7 +90,7 @@ def report(series: Series, plan: Qualification) -> Scorecard:
         logs=[path for part in parts if not part.green for path in _log_paths(part, series.folder)],
         warnings=warnings,
         sections=[*_sections(rows, parts, caveats, texts), *_defect_sections(plan, parts)],
-        suite=current_suite([*map(_case, rows), with_blocks(gate, reason, problems)], verdict=verdict),
+        suite=current_suite([*map(_case, rows), with_blocks(gate, reason, problems)], green=green, verdict=verdict),
         rows=rows,
         caveats=[f"Known defects are explained in {MANUAL}.", *caveats] if defects else caveats,
         summary={
@@ -218,10 +218,15 @@ def _sections(
 
 def lines(card: Scorecard, path: str, columns: int = WIDTH) -> list[Line]:
     """Return the scorecard for a terminal."""
+    rows = [row for row in card.rows if row.reason != NO_CLUSTER]
+    left_out = len(card.rows) - len(rows)
+    summary = f"{_SIGNS[NOT_TESTED]} {pluralize(left_out, 'row was', 'rows were')} not tested, because {NO_CLUSTER}."
     blocks = [
         *(list(problem_lines(problem, columns, MAX_EVIDENCE)) for problem in card.problems),
-        list(_target_lines([row for row in card.rows if row.check in GUIDE], columns)),
-        list(_check_lines([row for row in card.rows if row.check not in GUIDE], columns)),
+        list(_check_lines([row for row in rows if row.check is START], columns)),
+        list(_target_lines([row for row in rows if row.check in GUIDE], columns)),
+        list(_check_lines([row for row in rows if row.check not in (START, *GUIDE)], columns)),
+        list(with_command(summary, "", "", columns, _STYLES[NOT_TESTED])) if left_out else [],
         [line for warning in card.warnings for line in with_command(warning.sentence, "", "! ", columns, "warning")],
         [line for text in card.caveats for line in with_command(text, "", "", columns, "mark")],
         [[("Verdict: ", ""), (card.headline, card.style)], *with_command(card.sentence, "", "  ", columns)],

@@ -14,8 +14,9 @@ from ansible_collections.warren.load.plugins.module_utils.objectives import caus
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import miss_text
 
 from .excuses import Excused
+from .part_results import no_cluster_came_up
 from .parts import LOAD, SERVICES, Qualification
-from .rows import CHECKS, GUIDE, OTHERS, UPDATES, Check, check_of_defect
+from .rows import CHECKS, GUIDE, OTHERS, START, UPDATES, Check, check_of_defect
 
 if t.TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -31,6 +32,7 @@ PASSED: t.Final = "passed"
 FAILED: t.Final = "failed"
 KNOWN_DEFECT: t.Final = "known defect"
 NOT_TESTED: t.Final = "not tested"
+NO_CLUSTER = "no cluster was ready for a load"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -51,7 +53,10 @@ class Score:
 
 def scores(plan: Qualification, parts: Sequence[PartResult], failures: Sequence[Failure]) -> list[Score]:
     """Return the rows. If the user chose one part, those that it says nothing about are left out."""
-    rows = [_with_figures(_score(check, plan, parts, failures), parts) for check in (*GUIDE, *CHECKS)]
+    checks = sorted((*GUIDE, *CHECKS), key=lambda check: check is not START)
+    rows = [_with_figures(_score(check, plan, parts, failures), parts) for check in checks]
+    if no_cluster_came_up(parts):
+        rows = [row if row.state == FAILED else Score(row.check, NOT_TESTED, NO_CLUSTER) for row in rows]
     return [row for row in rows if row.state in (FAILED, PASSED) or plan.only in ("", *row.check.parts)]
 
 
@@ -130,6 +135,8 @@ def _gap(check: Check, part: PartResult) -> tuple[str, bool] | None:
     """Return None if the part decided the check, or else ``(reason, owed)``. ``owed`` is True if it should have."""
     if part.run is None:
         return f"the part {part.name} was aborted", True
+    if check is START:
+        return (f"the cluster of the part {part.name} did not come up", False) if part.never_came_up else None
     if reason := _why_skipped(check, part):
         return reason, part.green
     excused = {causes.objective_id(miss) for miss, _defect in part.run.misses}

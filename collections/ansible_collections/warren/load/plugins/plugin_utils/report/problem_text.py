@@ -293,7 +293,9 @@ def _failed_phases(group: Group, quoted: Sequence[Finding]) -> Iterator[str]:
     """Name the failed phases, except those that gave up on a missed objective or on a crashed node."""
     families = set(map(causes.family, group.rows))
     for finding in group.findings:
-        is_restated = finding.objective or finding.phase == "bring-up" or families.intersection(finding.families)
+        is_restated = (
+            finding.objective or finding.phase in ("bring-up", "preflight") or families.intersection(finding.families)
+        )
         if finding.phase and finding not in quoted and not is_restated:
             yield f"The phase {finding.phase} could not finish."
 

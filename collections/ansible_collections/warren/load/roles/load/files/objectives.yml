@@ -807,6 +807,57 @@
   promised: resources.interrupted
   if_missing: no process could be watched
 
+- id: cluster-starts
+  label: Cluster start
+  family: crash
+  scorecard: {any: start}
+  folded: true
+  if_missed: "The cluster did not come up"
+  sentence: The managers that the run starts form a cluster, and answer valid calls.
+  junit_name: The managers that the run starts form a cluster, and answer valid calls.
+  source: "load testing guide, Prerequisites: a running cluster"
+  statistic: count
+  path: start.cluster
+  unit: "1"
+  direction: equal
+  limits: {target: 0}
+  timed: false
+  scenarios: [failed-start]
+
+- id: workers-join
+  label: Workers joining
+  family: crash
+  scorecard: {any: worker}
+  folded: true
+  if_missed: "A worker did not join the cluster"
+  sentence: The workers that the run starts join the cluster.
+  junit_name: The workers that the run starts join the cluster.
+  source: "load testing guide, Prerequisites: a running cluster"
+  statistic: count
+  path: start.workers
+  unit: "1"
+  direction: equal
+  limits: {target: 0}
+  timed: false
+  scenarios: [failed-start]
+
+- id: first-create
+  label: First create
+  family: crash
+  scorecard: {any: replies}
+  folded: true
+  if_missed: "The first CreateService failed"
+  sentence: A new cluster accepts a valid create.
+  junit_name: A new cluster accepts a valid create.
+  source: "load testing guide, Prerequisites: a running cluster"
+  statistic: count
+  path: start.create
+  unit: "1"
+  direction: equal
+  limits: {target: 0}
+  timed: false
+  scenarios: [failed-start]
+
 - id: memory-bounded
   label: Memory growth
   family: memory

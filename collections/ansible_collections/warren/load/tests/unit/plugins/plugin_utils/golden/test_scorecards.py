@@ -199,7 +199,7 @@ def test_one_part_shows_only_its_rows(green):
     green.series.attempts = [run for run in green.series.attempts if run.side == "outage"]
     green.plan = Qualification([Part("outage", "")], OBSTACLES, [], "outage")
     card = green.card()
-    assert [row.check.id for row in card.rows] == ["outage", "writes", "others"]
+    assert [row.check.id for row in card.rows] == ["start", "outage", "writes", "others"]
     assert (card.green, "Only the part outage ran." in card.sentence) == (True, True)
 
 
