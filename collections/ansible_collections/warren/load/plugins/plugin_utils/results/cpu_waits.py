@@ -7,7 +7,8 @@ The estimate is stored as a fraction in the measurement's ``starved`` key. That 
 value is checked against a limit. If the key is absent, the run's average (``audit.managers``) is used instead.
 
 For tail latencies, only the CPU waits during the slow calls count, and only as far as they exceed the normal waits
-during fast calls.
+during fast calls. Steady starvation has no such excess, but lengthens every call: it explains a percentile up to
+three times its limit, unless the manager was idle during the slow calls.
 """
 
 from __future__ import annotations
@@ -34,11 +35,14 @@ from .measurement import (
 from .model import Measurements
 
 TIMED = ("response_time", "service_time", "delete_time", "scheduling_latency", "create_to_running", "rate")
-TAIL = ("p99", "p999", "max")
+PERCENTILES = ("p99", "p999")
+TAIL = (*PERCENTILES, "max")
 WINDOWS = (("started", "ended"), ("first_sent", "last_acknowledged"), ("first_delete", "last_gone"))
 # A baseline for CPU waits needs at least 5 samples without slow calls, and these must be 20 % of all samples or more.
 MIN_QUIET, MIN_QUIET_SHARE = 5, 0.2
 MIN_HEADROOM = 0.5
+# A steady wait below the minimum is no starvation, and would hide stalls. The maximum can triple a call's duration.
+MIN_STEADY, MAX_STEADY = 0.5, 2 / 3
 READS_PER_CREATE = 10  # a create call's CPU wait is assumed to be at most this multiple of the mean read time
 SLACK = 0.05  # seconds by which clocks may differ beyond their measured uncertainty
 
@@ -76,8 +80,11 @@ class Waits:
 
     def _was_idle(self, span: SlowSpan) -> bool:
         """Return whether the process was idle at some point in the span, which rules out CPU starvation."""
-        first_index = bisect.bisect_left(self._idle_times, span["start"] + self._slack)
-        return first_index < bisect.bisect_right(self._idle_times, span["end"] - self._slack)
+        return self._has_time(self._idle_times, span)
+
+    def _has_time(self, times: Sequence[float], span: SlowSpan) -> bool:
+        first_index = bisect.bisect_left(times, span["start"] + self._slack)
+        return first_index < bisect.bisect_right(times, span["end"] - self._slack)
 
     def _sample_indexes(self, start: float, end: float) -> range:
         """Return the indexes of the samples that overlap a period. Sample i spans timestamps i and i + 1."""
@@ -129,6 +136,16 @@ class Waits:
             shares += [0.0 if self._was_idle(span) else share] * span.get("calls", 1)
         return float(statistics.median_low(shares))
 
+    def steady_wait_fraction(self, window: Span, spans: Sequence[SlowSpan]) -> float:
+        """Return the fraction of a slow call's duration that is due to a wait that lasted throughout ``window``."""
+        # A short stall can fall between two samples, so the stalls that were sampled speak for all.
+        idle = [self._was_idle(span) for span in spans if self._was_idle(span) or self._has_time(self._times, span)]
+        if not spans or (idle and 2 * sum(idle) >= len(idle)):
+            return 0.0
+        during_calls = statistics.median_low(self.mean((span["start"], span["end"])) or 0.0 for span in spans)
+        share = min(during_calls, self.mean(window) or 0.0)
+        return min(share, MAX_STEADY) if share >= MIN_STEADY else 0.0
+
 
 def manager_waits(resources: Measurements, uncertainties: Mapping[str, float]) -> dict[str, Waits]:
     """Return each sampled manager's CPU waits, by name. ``uncertainties`` are those of the hosts' clocks."""
@@ -177,9 +194,9 @@ class _Marker:
         timings = {key: value for key, value in node.items() if key in TIMED and isinstance(value, Mapping)}
         marked = {key: value if key in timings else self.marked_tree(value, context) for key, value in node.items()}
         if timings and "window" in context:
-            mean, tail = _wait_fractions(context, self.waits)
+            mean, tails = _wait_fractions(context, self.waits)
             for key, timing in timings.items():
-                marked[key] = self._marked_timing(key, timing, mean, tail)
+                marked[key] = self._marked_timing(key, timing, mean, tails)
         return marked
 
     def mark_scheduling_latency(self, measurements: Measurements) -> None:
@@ -201,14 +218,14 @@ class _Marker:
             create = tree_at(measurements, "create")
             create["overall_rate"] = self._marked_number(create["overall_rate"], share)
 
-    def _marked_timing(self, key: str, timing: Mapping[str, object], mean: float | None, tail: float | None) -> object:
-        """Mark a number or a distribution. The fraction ``tail`` applies only to the tail of a call's latency."""
+    def _marked_timing(
+        self, key: str, timing: Mapping[str, object], mean: float | None, tails: Mapping[str, float]
+    ) -> object:
+        """Mark a number or a distribution. The fractions ``tails`` apply only to a call's latency."""
         if "value" in timing:
             return self._marked_number(timing, mean)
-        tail_names = TAIL if key in ("response_time", "service_time") else ()
-        return {
-            name: self._marked_number(number, tail if name in tail_names else mean) for name, number in timing.items()
-        }
+        shares = tails if key in ("response_time", "service_time") else {}
+        return {name: self._marked_number(number, shares.get(name, mean)) for name, number in timing.items()}
 
     def _marked_number(self, number: object, share: float | None) -> object:
         if share is None or not isinstance(number, Mapping):
@@ -282,8 +299,8 @@ def _child_context(context: _Context, node: Measurements, first_sent: float | No
     return child
 
 
-def _wait_fractions(context: _Context, waits: Mapping[str, Waits]) -> tuple[float | None, float | None]:
-    """Return two fractions of time spent waiting for a CPU: overall, and during the slowest calls.
+def _wait_fractions(context: _Context, waits: Mapping[str, Waits]) -> tuple[float | None, dict[str, float]]:
+    """Return the fractions of time spent waiting for a CPU: overall, and by each statistic of the slowest calls.
 
     Each is the maximum over the managers that served the calls.
     """
@@ -293,4 +310,8 @@ def _wait_fractions(context: _Context, waits: Mapping[str, Waits]) -> tuple[floa
     tails = [
         share for series in serving_waits if (share := series.tail_wait_fraction(context["window"], spans)) is not None
     ]
-    return max(means, default=None), max(tails or means, default=None)
+    by_statistic = {}
+    if tails:
+        steady = max(series.steady_wait_fraction(context["window"], spans) for series in serving_waits)
+        by_statistic = dict.fromkeys(TAIL, max(tails)) | dict.fromkeys(PERCENTILES, max(*tails, steady))
+    return max(means, default=None), by_statistic

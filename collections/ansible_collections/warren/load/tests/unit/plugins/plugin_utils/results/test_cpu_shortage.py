@@ -149,3 +149,36 @@ def test_a_duration_outside_the_sampled_waits_is_not_marked():
     measurements = {"latency": {"started": 500.0, "ended": 510.0, "response_time": {"p50": {"value": 2.0}}}}
     waits = {"manager-1": cpu_waits.Waits("1:0 2:0.5", 0.0)}
     assert cpu_waits.with_starved_fractions(measurements, waits, busy=True) == measurements
+
+
+def slow_calls(p99, ms, idle="", stalls=(110, 130, 150)):
+    """Return the latency of calls that stalled for 0.6 s, while the manager waited ``ms`` of each second for a CPU."""
+    row = process("one", 0, 300, ms)
+    waits = cpu_waits.manager_waits({"managers": [row | {"cpu_wait": f"{row['cpu_wait']} {idle}"}]}, {})
+    figure = {"value": p99, "low": p99, "high": p99, "unit": "ms", "n": 5000}
+    spans = [{"start": second - 0.3, "end": second + 0.3} for second in stalls]
+    latency = {"started": 100, "ended": 200, "slow_spans": spans, "response_time": {"p99": figure, "max": figure}}
+    return cpu_waits.with_starved_fractions({"latency": latency}, waits, busy=True)["latency"]
+
+
+@pytest.mark.parametrize(
+    ("times_limit", "ms", "changes", "verdict"),
+    [
+        (2.9, 1500, {}, "invalid"),
+        (3.1, 1500, {}, "fail"),
+        (2.4, 600, {}, "invalid"),
+        (2.6, 600, {}, "fail"),
+        (1.1, 400, {}, "fail"),
+        (1.1, 1500, {"idle": "@110 @130 @150"}, "fail"),
+        (1.1, 1500, {"idle": "@110", "stalls": (110, 130.5, 150.5)}, "fail"),  # two stalls fell between samples
+    ],
+)
+def test_steady_starvation_excuses_a_bounded_p99_but_no_idle_stall(times_limit, ms, changes, verdict):
+    limit = judged({}, {})["api-latency-p99"]["limit"]
+    latency = slow_calls(times_limit * limit, ms, **changes)
+    assert judged({"latency": latency}, {})["api-latency-p99"]["verdict"] == verdict
+
+
+def test_steady_starvation_does_not_excuse_the_slowest_call():
+    """Its fraction decides whether a timeout is excused."""
+    assert slow_calls(10_000, 1500)["response_time"]["max"]["starved"] == 0
