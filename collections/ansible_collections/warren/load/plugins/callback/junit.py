@@ -14,7 +14,7 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Writes one test case for every objective and every phase of a load test. Any other task that failed, and every
-    unreachable host, also gets a test case.
+    unreachable host, also gets a test case, which is skipped if the run passes nevertheless.
   - A missed objective is reported as a JUnit failure. Anything that could not be measured or done is reported as an
     error. An objective that was not judged or is inconclusive is reported as skipped. Case names are the same in every
     run.
@@ -90,6 +90,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.junit import (
     objective_case,
     suite_name,
     suite_properties,
+    tolerated,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import CaseState
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes, sudo_owner
@@ -315,6 +316,9 @@ class CallbackModule(CallbackBase):
             self._playbook_case.kind, self._playbook_case.message = "no-verdict", _no_verdict_message()
         else:
             self._playbook_case.state, self._playbook_case.kind, self._playbook_case.message = "passed", "", ""
+        # A playbook may rescue a load test that failed or was refused. Its report stays red.
+        if not failed_hosts and (not self._is_load_test if self._green is None else self._green):
+            self._cases = dict(zip(self._cases, tolerated(self._cases.values()), strict=True))
         self._write()
 
     def _record_stage(self, result: t.Any, failure: str = "") -> bool:

@@ -21,7 +21,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 from ansible_collections.warren.load.tests.support import executions
-from ansible_collections.warren.load.tests.support.results_rules import results_problems
+from ansible_collections.warren.load.tests.support.results_rules import JunitWatch, results_problems
 from ansible_collections.warren.load.tests.support.worlds import free_ports
 
 ROOT = Path(__file__).resolve().parents[6]
@@ -89,6 +89,7 @@ class Sandbox:
         self.runs += 1
         private = self.folder / f"runner-{self.runs}"
         private.mkdir(parents=True)
+        junit = JunitWatch(playbook, self.results)
         runner = ansible_runner.run(
             private_data_dir=str(private),
             project_dir=str(ROOT),
@@ -109,6 +110,7 @@ class Sandbox:
         with runner.stdout as stream:
             stdout = stream.read()
         print(f"--- {playbook} {' '.join(arguments)} ({runner.status}, exit code {runner.rc})\n{stdout}")
+        junit.check(runner.rc)
         return Run(runner.rc, stdout, list(runner.events), runner.stats or {}, executions.read(private / "log"))
 
     def play_unattended(
@@ -121,6 +123,7 @@ class Sandbox:
     ) -> subprocess.CompletedProcess[str]:
         """Runs playbooks/PLAYBOOK.yml with no terminal to ask on; its output is as a person would read it in a log."""
         found = inventory if isinstance(inventory, Path) else ROOT / "inventories" / inventory
+        junit = JunitWatch(playbook, self.results)
         done = subprocess.run(
             [
                 f"{Path(sys.executable).parent}/ansible-playbook",
@@ -144,6 +147,7 @@ class Sandbox:
             timeout=TIME_LIMIT,
         )
         print(f"--- {playbook} {variables} ({done.returncode})\n{done.stdout}")
+        junit.check(done.returncode)
         return done
 
     def processes(self) -> dict[int, str]:

@@ -25,6 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.netns import cgro
 
 from .netns import Hosts
 from .plays import ROOT, eventually
+from .results_rules import JunitWatch
 from .worlds import COLLECTION, python_environment
 
 TOOLS = [tool for tool in ("busybox", "containerd", "ctr", "pkill", "runc") if shutil.which(tool) is None]
@@ -134,7 +135,10 @@ class Plays:
 
     def run(self, name: str, code: int = 0, **settings: object) -> str:
         """A playbook to its end; its output in one line."""
-        return self.end(self.start(name, **settings), code)
+        junit = JunitWatch(name, self.folder / "results")
+        output = self.end(self.start(name, **settings), code)
+        junit.check(code)
+        return output
 
     def report(self) -> str:
         """The latest run's report.txt, in one line."""

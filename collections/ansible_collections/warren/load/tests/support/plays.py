@@ -26,6 +26,7 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 
+from .results_rules import JunitWatch
 from .worlds import COLLECTION
 
 if t.TYPE_CHECKING:
@@ -112,6 +113,7 @@ class Play:
         self._out = self._marks.with_suffix(".out")
         self.playbook = playbook
         self._place = place
+        self._junit = JunitWatch(playbook, place.results)
         environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
         environment |= {
             "ANSIBLE_CALLBACK_PLUGINS": f"{ROOT / 'plugins/callback'}:{CALLBACKS}",
@@ -209,6 +211,7 @@ class Play:
             print(
                 f"--- {self.playbook}: exit code {self._popen.poll()}, {self.seconds:.1f} s\n{self.output}", flush=True
             )
+        self._junit.check(code)
         return code
 
 

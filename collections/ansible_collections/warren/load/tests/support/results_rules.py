@@ -66,6 +66,30 @@ def junit_problems(path: Path) -> list[str]:
     return [*(f"{path.name}: {problem}" for problem in strict_problems(root)), *twice]
 
 
+class JunitWatch:
+    """Checks that the JUnit report which a playbook writes agrees with its exit code. Create it before the playbook."""
+
+    def __init__(self, playbook: str, results: object) -> None:
+        self._case = f"{Path(playbook).stem.replace('_', '-')} runs to its end"
+        self._path = Path(str(results), "junit.xml")
+        self._before = self._stamp()
+
+    def _stamp(self) -> int | None:
+        return self._path.stat().st_mtime_ns if self._path.is_file() else None
+
+    def check(self, code: int) -> None:
+        if code < 0 or self._stamp() in (None, self._before):
+            return
+        root = ET.parse(self._path).getroot()
+        own = root.find(".//testcase[@classname='warren.load.playbook']")
+        if own is not None and own.get("name") != self._case:
+            return  # another playbook runs at the same time
+        red = [element.attrib for element in root.iter() if element.tag in ("failure", "error")]
+        # Ansible exits with 0 if --limit or --tags skips the load. Only the report can say that nothing was tested.
+        if [attributes.get("type") for attributes in red] != ["no-verdict"]:
+            assert bool(red) == bool(code), f"the exit code is {code}, but the red cases of {self._path} are {red}"
+
+
 def results_problems(folder: Path) -> list[str]:
     """What is wrong with the results of a run in a folder."""
     missing = [f"{name} is missing" for name in FILES if not (folder / name).is_file()]

@@ -35,6 +35,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.deploy import simulato
 
 from . import netns
 from .plays import ROOT, eventually
+from .results_rules import JunitWatch
 
 SSHD = shutil.which("sshd") or shutil.which("sshd", path="/usr/sbin")
 PYTHON = "/usr/bin/python3"
@@ -232,8 +233,10 @@ class SshHosts(netns.Hosts):
     def play(self, playbook: str, code: int = 0, **variables: Any) -> str:
         """What a playbook of the repository says. It must end with the code, and results go below the folder."""
         variables = {"warren_load_results_dir": str(self.folder / "results"), **variables}
+        junit = JunitWatch(playbook, variables["warren_load_results_dir"])
         done = self.ansible("ansible-playbook", f"playbooks/{playbook}.yml", **variables)
         assert done.returncode == code, playbook
+        junit.check(code)
         assert "Traceback" not in done.stdout
         assert PASSWORD not in done.stdout
         return done.stdout

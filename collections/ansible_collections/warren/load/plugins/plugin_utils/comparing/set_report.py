@@ -122,7 +122,7 @@ def build_set_report(
         story=story,
         sides=sides,
         sections=[*news, *sections[:1], *story_sections, *sections[1:], *tolerated, _runs_section(sides), *appendix],
-        suite=current_suite(cases, verdict=verdict),
+        suite=current_suite(cases, green=green, verdict=verdict),
         summary={**head, **data, "notes": notes, "runs": ids},
         documents=[document for runs in sides.values() for document in runs.documents],
         pages=pages or {},

@@ -59,6 +59,7 @@ __all__ = [
     "run_suite",
     "suite_name",
     "suite_properties",
+    "tolerated",
 ]
 
 try:
@@ -165,10 +166,15 @@ def run_suite(document: Results, folder: str) -> Suite:
     )
 
 
-def current_suite(cases: t.Sequence[Case], **properties: str) -> Suite:
-    """Return a suite with the current time and the name of this host."""
+def current_suite(cases: t.Sequence[Case], *, green: bool = False, **properties: str) -> Suite:
+    """Return a suite with the current time and the name of this host. If ``green``, none of its cases is red."""
     now = datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT%H:%M:%S")
-    return Suite("warren.load", cases, now, platform.node(), properties)
+    return Suite("warren.load", tolerated(cases) if green else cases, now, platform.node(), properties)
+
+
+def tolerated(cases: t.Iterable[Case]) -> list[Case]:
+    """Return the cases of a green run. What went wrong without making it red is skipped, and keeps its message."""
+    return [dataclasses.replace(case, state="skipped") if case.state in RED else case for case in cases]
 
 
 def suite_name(run: t.Mapping[str, object]) -> str:
@@ -233,7 +239,8 @@ def document_cases(document: Results, folder: str = "") -> list[Case]:
     if all("defect" in entry for entry in judgement["objectives"]) or not (any_red or judgement["green"]):
         # Add an error case, so that CI never shows only passing tests for a run that exits with code 2.
         judge = Case(PHASES, "judge", "error", 0.0, judgement["verdict"], judgement["summary"])
-    return [*cases, judge, Case(PHASES, "report", output=report_output(document, folder)), *objectives]
+    cases += [judge, Case(PHASES, "report", output=report_output(document, folder)), *objectives]
+    return tolerated(cases) if judgement["green"] else cases
 
 
 def report_output(document: Results, folder: str) -> str:

@@ -474,3 +474,15 @@ def test_a_node_that_crashed_at_start_up_is_reported_with_its_stack(playing):
         "  in raft.Open",
         "  called by main.main",
     ]
+
+
+@pytest.mark.parametrize(
+    ("green", "failures", "state"),
+    [(True, 0, "skipped"), (None, 0, "skipped"), (True, 1, "error"), (False, 0, "error")],
+)
+def test_a_host_that_a_green_run_did_without_is_no_error(playing, green, failures, state):
+    playing.callback.v2_runner_on_failed(result("warren.load.process", {"msg": "no route"}, name="Join", host="bad"))
+    playing.callback.v2_runner_on_ok(result("warren.load.judge", {"green": green, "judgements": []}))
+    playing.end(failures=failures)
+    assert playing.cases()["tasks", "[bad] Join"] == state
+    assert "no route" in playing.path.read_text()

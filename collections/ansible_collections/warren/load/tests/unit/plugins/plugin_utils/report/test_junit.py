@@ -160,3 +160,11 @@ def test_no_placeholder_is_written_if_the_callback_writes_the_file(placeholder, 
     monkeypatch.setattr(pending_junit, "callback_writes", lambda: True)
     pending_junit.write_placeholder(placeholder)
     assert not placeholder.exists()
+
+
+@pytest.mark.parametrize(("green", "state"), [(True, "skipped"), (False, "error")])
+def test_only_a_red_run_has_red_cases(small, green, state):
+    results = assemble(small)
+    results["run"]["phases"].append({"name": "extra", "status": "failed", "error": "it broke"})
+    results["judgement"]["green"] = green
+    assert {case.name: case.state for case in document_cases(results)}["extra"] == state
