@@ -142,6 +142,10 @@ class Reporter:
             done, total, text = 0, 0, self._label + text
         self._status.update(done, total, unit, text, now=now)
 
+    def report_down(self, nodes: list[str]) -> None:
+        """Tell the controller which nodes Warren lists as down."""
+        self._status.report_down(nodes)
+
     @contextlib.contextmanager
     def asking(self, request: dict[str, t.Any]) -> Iterator[None]:
         """Attach ``request`` to every progress update for the controller, for the duration of the ``with`` block."""

@@ -57,6 +57,7 @@ class Status:
         self.asks: dict[str, t.Any] = {}  # the engine's pending request to the controller
         self._capture: dict[str, object] = {}  # the engine's latest request for profiles
         self._capture_count = 0
+        self._down: list[str] = []
         self._progress = (0, 0, "", "")
         self._pid_start = process_table.start_time(os.getpid())
 
@@ -65,6 +66,11 @@ class Status:
         self._capture_count += 1
         self._capture = {"number": self._capture_count, "reason": reason, "seconds": seconds}
         self.update(*self._progress, now=True)
+
+    def report_down(self, nodes: list[str]) -> None:
+        if nodes != self._down:
+            self._down = nodes
+            self.update(*self._progress, now=True)
 
     def update(self, done: int, total: int, unit: str, text: str, *, now: bool = False) -> None:
         """Write the phase's progress, at most twice a second unless ``now`` is set. Write errors are ignored."""
@@ -85,6 +91,7 @@ class Status:
             **({"brief": text.brief} if isinstance(text, _WithBrief) else {}),
             **({"asks": self.asks} if self.asks else {}),
             **({"capture": self._capture} if self._capture else {}),
+            **({"down": self._down} if self._down else {}),
         }
         try:
             with replacing(self._path) as file:

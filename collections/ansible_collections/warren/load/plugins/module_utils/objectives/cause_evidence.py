@@ -182,6 +182,14 @@ def host_of(*roles: str) -> Need:
     return lambda case: "roles" not in case.seen or not names(case.seen, "roles").isdisjoint(roles)
 
 
+def had_containers(case: Case) -> bool:
+    return bool(case.seen.get("had_containers"))
+
+
+def no_worker_was_left(case: Case) -> bool:
+    return case.seen.get("workers_left") == 0
+
+
 def _profiled_a_worker(case: Case) -> bool:
     return case.seen.get("process") in _worker_names(case.measurements)
 

@@ -26,7 +26,7 @@ from ansible_collections.warren.load.plugins.module_utils.checks.container_histo
 from ansible_collections.warren.load.plugins.module_utils.checks.events import read_intact
 from ansible_collections.warren.load.plugins.module_utils.checks.final_checks import FinalChecks
 from ansible_collections.warren.load.plugins.module_utils.common import withdrawal
-from ansible_collections.warren.load.plugins.module_utils.common.container_ids import service_histories
+from ansible_collections.warren.load.plugins.module_utils.common.container_ids import nodes_of, service_histories
 from ansible_collections.warren.load.plugins.module_utils.common.observing import (
     check_positive,
     check_run_id,
@@ -287,6 +287,7 @@ def _container_history(cleanup: Cleanup, reporter: Reporter, checks: FinalChecks
         "running": [record.id for record in cleanup.containers_left.values() if is_running(record)],
         "services": service_histories(events),
         "records": container_times(events),
+        "nodes": sorted(set(nodes_of(events).values())),
         "excused": history.excused_periods(),
         "killed": list(history.killed),
         "unreadable": damaged.rows(),

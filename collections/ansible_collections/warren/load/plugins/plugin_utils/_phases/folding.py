@@ -10,6 +10,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.node.start_crash import Crash
+from ansible_collections.warren.load.plugins.plugin_utils.results.bed_failures import LostHost
 from ansible_collections.warren.load.plugins.plugin_utils.results.clocks import Clocks
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     tree_at,
@@ -42,6 +43,7 @@ class Observations:
     required_workers: Sequence[str] = dataclasses.field(default=(), kw_only=True)
     fixed: Sequence[str] = dataclasses.field(default=(), kw_only=True)  # known defects that are listed as fixed
     start_crashes: Sequence[Crash] = dataclasses.field(default=(), kw_only=True)
+    lost_hosts: Sequence[LostHost] = dataclasses.field(default=(), kw_only=True)
     fault_target: str = ""
     foreign: bool = False  # True if the cluster was not started by these playbooks
     managers: int = 0  # the number of managers in the inventory or the sandbox

@@ -167,10 +167,12 @@ def fold(
     }
     audit = {name: part for result in results.values() for name, part in (result.get("audit") or {}).items()}
     worker_hosts = [host for host in observations.hosts if host["name"] in observations.workers]
+    ready_at_start = texts_at(records.get("preflight", {}), "workers_ready")
+    host_failure = bed_failures.lost_hosts(observations.lost_hosts, ready_at_start, observations.containers)
     audits = {
         "managers": process_figures.disturbance(observations.resources),
         "test_bed": bed_failures.reported_failure(records.values())
-        or bed_failures.find_failure(measurements, records.values(), observations.generator)
+        or bed_failures.find_failure(measurements, records.values(), observations.generator, host_failure)
         or bed_failures.unapplied_limits(measurements, worker_hosts)
         or next(fault_proof.failures(measurements), {}),
         "steps": {key: result["audit"] for key, result in separate_records.items() if result.get("audit")},

@@ -29,7 +29,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS, 
 from ansible_collections.warren.load.plugins.plugin_utils._phases.audit_writes import WriteCheck
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
 
-from . import abort, after_power_cut, capture_requests, faults
+from . import abort, after_power_cut, capture_requests, faults, lost_hosts
 from .lanes import MAIN, Lanes
 from .relay import FirstGeneratorRelay
 from .run import COMPANIONS, SHARERS, STANDBY, Run
@@ -206,11 +206,16 @@ def _step_that_gave_up(run: Run) -> Step | None:
 
 def _run_module(run: Run, host: Host, step: Step, module_arguments: dict[str, object]) -> Result:
     """Run or keep polling a step's module, and return its result. A shared step also relays between generators."""
+
+    def name_down_nodes(status: Result) -> None:
+        lost_hosts.announce(run, host, step["id"], status)
+
     # A "job" argument means that this call resumes polling a running module, so no coordination is needed.
     if not run.is_shared(step) or "job" in module_arguments:
-        return host.run_phase(phase_of(step).module, module_arguments, step["id"], lambda _status: None)
+        return host.run_phase(phase_of(step).module, module_arguments, step["id"], name_down_nodes)
 
     def relay_status(status: Result) -> None:
+        name_down_nodes(status)
         with contextlib.suppress(AnsibleError, OSError):  # the next poll tries again
             relay.polled(status.get("asks") or {})
 

@@ -2,20 +2,23 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decide whether the test bed broke: a disk filled up, one of our own processes died, or a host lacks a controller.
+"""Decide whether the test bed broke: a disk filled up, one of our processes died, or a host is lost or unfit.
 
 PRIVATE to the collection.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+import functools
+import typing as t
+from collections.abc import Iterable, Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL
 from ansible_collections.warren.load.plugins.module_utils.node.state_folder import FULL_MB
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_evidence import Miss
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import (
     FULL_DISK,
+    LOST_HOST,
     NO_LIMITS,
     OWN_PROCESS,
 )
@@ -27,17 +30,30 @@ from .measurement import lookup, rows_at, text_at, texts_at, tree_at, value_at
 from .model import Measurements
 
 
+class LostHost(t.TypedDict):
+    """A host that neither Ansible nor Warren reaches any more, and its nodes."""
+
+    name: str
+    cause: str  # why Ansible cannot log in
+    managers: list[str]
+    workers: list[str]
+
+
 def reported_failure(records: Iterable[Mapping[str, object]]) -> Measurements:
     """Return the failure of the test bed that a phase saw itself, or {}. ``records`` are the modules' results."""
     return next(filter(None, (tree_at(record, "audit.test_bed") for record in records)), {})
 
 
 def find_failure(
-    measurements: Measurements, records: Iterable[Mapping[str, object]], generator: str = ""
+    measurements: Measurements,
+    records: Iterable[Mapping[str, object]],
+    generator: str = "",
+    host_failure: Measurements | None = None,
 ) -> Measurements:
-    """Return ``{kind, failure, remedy}`` if the test bed broke, or else {}. A second failure is under ``also``.
+    """Return ``{kind, failure, remedy}`` if the test bed broke, or else {}. The next failure is under ``also``.
 
-    A full disk also has the ``nodes`` on its hosts, and the ``roles`` of those hosts.
+    A full disk also has the ``nodes`` on its hosts, and the ``roles`` of those hosts. So has ``host_failure``, which is
+    the result of lost_hosts().
     """
     disk_failure = _full_disk(measurements, records, generator or "the generator")
     process_failure = _exited_process(measurements)
@@ -45,9 +61,30 @@ def find_failure(
     nodes = frozenset(text_at(crash, "node") for crash in rows_at(measurements, "start_crashes"))
     if nodes and not Causes(measurements).explains(FULL_DISK, Miss("", "crash", nodes=nodes), disk_failure):
         return {}
-    if disk_failure and process_failure:
-        return disk_failure | {"also": process_failure}
-    return disk_failure or process_failure
+    failures = [failure for failure in (process_failure, host_failure, disk_failure) if failure] or [{}]
+    return functools.reduce(lambda later, failure: failure | {"also": later}, failures)
+
+
+def lost_hosts(hosts: Sequence[LostHost], workers: Iterable[str], containers: Measurements) -> Measurements:
+    """Return the failure of the test bed for lost hosts, or {}.
+
+    ``workers`` were ready at the start. ``containers`` is the cleanup's history of the run's containers.
+    """
+    if not hosts:
+        return {}
+    lost_managers = {node for host in hosts for node in host["managers"]}
+    lost_workers = {node for host in hosts for node in host["workers"]}
+    used_nodes = texts_at(containers, "nodes") if "nodes" in containers else lost_workers
+    names = truncate_list([host["name"] for host in hosts], 2)
+    return {
+        "kind": LOST_HOST,
+        "failure": f"neither Ansible nor Warren can reach {names} any more ({hosts[0]['cause']})",
+        "remedy": "Check the host's network, power and memory. When it is back, run cleanup.yml, and run again.",
+        "nodes": sorted(lost_managers | lost_workers),
+        "roles": [role for role, nodes in (("manager", lost_managers), ("worker", lost_workers)) if nodes],
+        "had_containers": not lost_workers.isdisjoint(used_nodes),
+        "workers_left": len(set(workers) - lost_workers),
+    }
 
 
 def unapplied_limits(measurements: Measurements, worker_hosts: Iterable[Measurements]) -> Measurements:
