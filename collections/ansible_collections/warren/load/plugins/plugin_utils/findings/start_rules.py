@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DATA_FOLDER, SEEN, START_PANIC
 from ansible_collections.warren.load.plugins.module_utils.units import pluralize, truncate_list
 from ansible_collections.warren.load.plugins.plugin_utils._common import shell
-from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
+from ansible_collections.warren.load.plugins.plugin_utils.results import node_logs, start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import count_at, text_at, texts_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
@@ -87,7 +87,7 @@ def failed_starts(evidence: Evidence) -> Iterator[Finding]:
     if is_cause and not (reasons or evidence.count("failed_starts.ran_anyway")):
         nodes = truncate_list(list(evidence.counts("failed_starts.nodes")), 2)
         failure_text = f"{evidence.format_count('failed_starts.attempts', 'attempt')} failed on {nodes}"
-        why, advice, command = _where_to_look(next(iter(evidence.table("failed_starts.logs")), {}))
+        why, advice, command = _where_to_look(next(iter(evidence.table("failed_starts.logs")), {}), evidence.kept_logs)
         yield Finding(
             REASON,
             "problem",
@@ -98,7 +98,7 @@ def failed_starts(evidence: Evidence) -> Iterator[Finding]:
         )
 
 
-def _where_to_look(log: Measurements) -> tuple[str, str, str]:
+def _where_to_look(log: Measurements, kept_logs: list[str]) -> tuple[str, str, str]:
     """Return why a worker's log gave no reason, and the advice and the command that show that log."""
     name, output, place = (text_at(log, key) for key in ("name", "output", "place"))
     if output in _NOT_KEPT:
@@ -118,4 +118,6 @@ def _where_to_look(log: Measurements) -> tuple[str, str, str]:
     if not log:
         return "this run could read no worker's log", "Look at Warren's terminal, or run this on its host", command
     why = f"none was recognised in the log of {name}" if log["read"] else f"the log of {name} could not be read"
+    if copy := node_logs.kept_copy(kept_logs, name):
+        return why, f"Read {copy}.", ""
     return why, f"To see the log, run this on {log['host']}", command

@@ -17,11 +17,15 @@ def kept(document: object) -> list[str]:
     return [path for path in texts_at(document, "files") if path.startswith(f"{FOLDER}/")]
 
 
+def kept_copy(kept_logs: Collection[str], node: str) -> str:
+    """Say where the results have a node's log, or return "" if they do not."""
+    path = f"{FOLDER}/{node}.log"
+    return f"{path} in the results" if path in kept_logs else ""
+
+
 def place(kept_logs: Collection[str], node: str, path: str, host: str) -> str:
     """Say where a node's log can be read: in the run's results, or else at ``path`` on its host."""
-    if (copy := f"{FOLDER}/{node}.log") in kept_logs:
-        return f"{copy} in the results"
-    return f"{path} on {host or node}" if path else ""
+    return kept_copy(kept_logs, node) or (f"{path} on {host or node}" if path else "")
 
 
 def named_nodes(document: object) -> Iterator[str]:

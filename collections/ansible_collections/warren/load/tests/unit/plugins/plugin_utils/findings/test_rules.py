@@ -712,3 +712,11 @@ def test_a_process_that_exited_shows_the_end_of_its_log_and_the_path():
     row = {"name": "manager-1", "ended": True, "log": {"last_lines": ["Shutting down"], "place": "/var/log/warren"}}
     (finding,) = find({"measurements": {"resources": {"managers": [row]}}, "audit": {}, "run": {}})
     assert list(finding.details) == ["its log says: Shutting down", "Its log is /var/log/warren on manager-1."]
+
+
+def test_a_kept_log_replaces_the_command_for_its_host():
+    log = {"name": "worker-1", "host": "worker-1", "read": True, "output": "file", "place": "/host/log"}
+    starts = {"is_cause": True, "attempts": 3, "nodes": {"worker-1": 3}, "logs": [log]}
+    document = {"measurements": {"failed_starts": starts}, "audit": {}, "run": {}, "files": ["logs/worker-1.log"]}
+    advice = [(finding.advice, finding.command) for finding in find(document) if finding.advice]
+    assert advice == [("Read logs/worker-1.log in the results.", "")]
