@@ -20,7 +20,7 @@ tags:
   - tools
   - warren
 dependencies: {}
-# Galaxy asks for it, and there is no public repository yet: who publishes puts theirs.
+# A placeholder, because Galaxy requires a repository. Replace it before you publish the collection.
 repository: https://warren-load.example/repository
 build_ignore:
   - .ansible

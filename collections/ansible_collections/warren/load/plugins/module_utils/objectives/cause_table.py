@@ -87,7 +87,7 @@ _RUNNING, _WAITING = (*_DELAYED, ev.in_state("running")), (*_DELAYED, ev.unless(
 _OWN_MEMORY = (ev.same_kind_of_node, ev.unless(ev.peak_was_mapped))
 _AS_SEEN = Bound("the number of containers that showed the defect", ev.times_seen)
 _GIVEN_UP = Bound(
-    "twice the number of containers that Warren stopped, or three times if most replacements never started",
+    "twice the number of running containers that Warren stopped, or three times if it stopped even more starting ones",
     ev.replacements_after_outage,
 )
 
