@@ -16,6 +16,7 @@ NO_TEMPORARY_FOLDER = "Failed to create temporary directory"  # Ansible reports 
 TEMPORARY_FOLDER_ADVICE = (
     "Ansible cannot create its temporary folder there (set ansible_remote_tmp to a writable folder)"
 )
+LOGIN_REFUSED = re.compile(r"Permission denied \(|Too many authentication failures|Please login as")
 # What Ansible and ssh print around the cause.
 PADDING = re.compile(
     r"Task failed: |timed out waiting for ping module test: (?!'ping')|Failed to connect to the host via ssh: "

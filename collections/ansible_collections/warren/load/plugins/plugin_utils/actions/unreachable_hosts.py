@@ -13,6 +13,7 @@ import typing as t
 from ansible.errors import AnsibleConnectionFailure
 
 from ansible_collections.warren.load.plugins.module_utils.host_trouble import (
+    LOGIN_REFUSED,
     NO_TEMPORARY_FOLDER,
     TEMPORARY_FOLDER_ADVICE,
 )
@@ -31,7 +32,10 @@ def unreachable_reason(error: AnsibleConnectionFailure) -> str:
 def unreached_result(host: object, error: AnsibleConnectionFailure) -> dict[str, object]:
     """Return the result of a task that failed because ``host`` is unreachable."""
     reason = unreachable_reason(error)
-    message = advise(f"{host}: {reason}. Run cleanup.yml later if the run left anything.", "cleanup")
+    if LOGIN_REFUSED.search(str(error)):  # a cleanup would be refused too
+        message = f"{host}: {reason}. Check ansible_user and ansible_ssh_private_key_file."
+    else:
+        message = advise(f"{host}: {reason}. Run cleanup.yml later if the run left anything.", "cleanup")
     return {"failed": True, "unreached": True, "msg": message, "_reason": reason, "_error": str(error)}
 
 

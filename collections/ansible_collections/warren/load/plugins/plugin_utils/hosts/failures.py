@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.host_trouble import LOGIN_REFUSED
 from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils._common import shell
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
@@ -124,7 +125,7 @@ def login_failure(facts: Facts, login: FailedLogin) -> str:
     """Explain why the login to the first manager failed, and which hosts are billed."""
     host, error = clean(login["host"]), _one_line(login["error"])
     key = facts["ssh_public_key"]
-    if re.search(r"Permission denied \(|Too many authentication failures|Please login as", error):
+    if LOGIN_REFUSED.search(error):
         private_key_path = private_key(key)
         unlock = (
             f"unlock the key with `{shell.join('ssh-add', private_key_path)}`"

@@ -29,7 +29,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import M
 from . import sites
 
 MEMBER = re.compile(
-    r"captures/([\w-]{1,200})/([a-z+]{1,80})-(\d{1,3})/(cpu|heap|goroutine|busy)(?:(?:-\d+)?\.pb\.gz)?", re.ASCII
+    r"captures/([\w-][\w.-]{0,199})/([a-z+]{1,80})-(\d{1,3})/(cpu|heap|goroutine|busy)(?:(?:-\d+)?\.pb\.gz)?", re.ASCII
 )
 MOST_FILES = 2000
 

@@ -253,7 +253,7 @@ class Plan:
             "reconciler": RECONCILER_TICK,
         }
         periods = (f"{timer} {number(period / timing.speed_up(run))} s" for timer, period in timers.items())
-        needs_template = "{needed} MB for containers on {0}, which has {available} MB"
+        needs_template = "{needed} of {available} MB for containers on {0}"
         facts = [
             Fact("Cluster", f"{name}{managers}, {workers}"),
             Fact("Build", "" if "simulator" in run["marks"] else self.build),

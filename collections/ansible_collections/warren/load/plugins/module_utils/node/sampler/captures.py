@@ -146,7 +146,7 @@ class Captures:
 
     def _new_folder(self, process: str, reason: str) -> str:
         """Create the folder for a capture. Return "" if that fails, or if the process has had too many captures."""
-        parent = os.path.join(self._folder, FOLDER, re.sub(r"[^A-Za-z0-9_-]+", "_", process))
+        parent = os.path.join(self._folder, FOLDER, re.sub(r"^\.|[^A-Za-z0-9_.-]+", "_", process))
         try:
             os.makedirs(parent, 0o700, exist_ok=True)
             number = len(os.listdir(parent)) + 1

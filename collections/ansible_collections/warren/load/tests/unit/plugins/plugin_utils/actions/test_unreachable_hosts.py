@@ -16,3 +16,9 @@ def test_a_host_without_a_temporary_folder_gets_advice_instead_of_ansibles_guess
     assert unreached_result("worker-1", error)["msg"].startswith(
         "worker-1: Ansible cannot create its temporary folder there (set ansible_remote_tmp to a writable folder). Run"
     )
+
+
+def test_a_refused_login_is_not_told_to_clean_up_with_the_same_key():
+    error = AnsibleConnectionFailure("Failed to connect to the host via ssh: me@a: Permission denied (publickey).")
+    message = unreached_result("a", error)["msg"]
+    assert message.endswith("(publickey)). Check ansible_user and ansible_ssh_private_key_file.")

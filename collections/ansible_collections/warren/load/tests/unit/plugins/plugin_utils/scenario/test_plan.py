@@ -280,8 +280,13 @@ def test_no_span_runs_backwards(services, replicas, at_once, factor, costs):
 def test_memory_of_real_containers_is_a_line_of_the_plan() -> None:
     told = options(memory={"name": "worker-1", "needed": 2250, "available": 7310})
     facts = dict(plan_facts(told, make_plan(told)))
-    assert facts["Needs"] == "2250 MB for containers on worker-1, which has 7310 MB"
+    assert facts["Needs"] == "2250 of 7310 MB for containers on worker-1"
     assert "Needs" not in dict(plan_facts(options(), make_plan(options())))
+
+
+def test_the_memory_of_a_shared_machine_fits_one_line_of_the_short_plan() -> None:
+    told = options(memory={"name": "worker-1", "workers": 25, "needed": 200, "available": 22248})
+    assert len(f"  Canaries: {dict(plan_facts(told, make_plan(told)))['Needs']}") <= 80
 
 
 def test_the_plan_says_what_is_profiled():

@@ -114,6 +114,14 @@ def test_a_capture_that_had_to_wait_does_not_outlast_its_request(tmp_path, pprof
     assert pprof.paths.count("goroutine") <= 6  # four for the first request, and at most one for each other
 
 
+@pytest.mark.parametrize(("process", "name"), [("10.252.77.1", "10.252.77.1"), ("..", "_."), ("a/../b", "a_.._b")])
+def test_a_process_keeps_its_name_unless_that_is_a_path(tmp_path, pprof, process, name):
+    taker = captures.Captures(str(tmp_path), {})
+    taker.take(process, pprof.url, captures.MEMORY, "heap")
+    with tarfile.open(taker.pack()) as archive:
+        assert [match[1] for match in map(MEMBER.fullmatch, archive.getnames()) if match] == [name]
+
+
 def test_a_lost_profile_is_reported(tmp_path, pprof):
     taker, pprof.cpu_seconds, pprof.status = captures.Captures(str(tmp_path), {}), 0.5, 404
     taker.start("manager-1", pprof.url, "calls", 1.0)
