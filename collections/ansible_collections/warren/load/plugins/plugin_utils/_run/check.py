@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.scenario.selection imp
 from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file, services_file
 from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise
 
-from . import abort, capture_requests, cluster_lookup, listed_hosts, recorded
+from . import abort, capture_requests, cluster_lookup, interruption, listed_hosts, recorded
 from .run import Run, merge_objectives
 from .stage_host import Host, StageError, require_success
 from .state import Lifetime
@@ -142,6 +142,7 @@ def begin(run: Run, host: Host) -> None:
             )
     if settings["allow_foreign"] and not (settings["keep"] or run.check_mode):
         state.to_clean_up = run.id
+    interruption.note_run(run)
     state.memory_limits = capture_requests.memory_limits(run)
     state.generators_to_prepare = settings["generators"][1:] if run.shared_steps else []
     if not (run.check_mode and settings["ours"]):

@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss, start_settings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import advise, follow_up, set_by_play
 
-from . import builds, memory_fit, sandbox_hosts, watch, worker_hosts
+from . import builds, interruption, memory_fit, sandbox_hosts, watch, worker_hosts
 from .run import Run
 from .stage_host import Host, StageError, require_success
 from .state import Difference, Lifetime, Result
@@ -133,6 +133,7 @@ def decide_on_cluster(run: Run, _host: Host) -> None:
     """Raise StageError if cluster-up.yml must not go on."""
     if refusal := _cluster_refusal(run):
         raise StageError(refusal)
+    interruption.note_cluster(run)
 
 
 def _power_refusal(run: Run) -> str:
