@@ -15,6 +15,7 @@
     take_down_in_use: >-
       {{ take_down_left | default(false) and hostvars[groups['generators'][0]].cluster_claimed.in_use is defined
          or take_down_run | default(false) and lookup('warren.load._run', 'claimed_by_another') }}
+    take_down_finds_ours: "{{ lookup('warren.load.cluster').ours or lookup('warren.load._run', 'has_node_of_a_run') }}"
     take_down_keeps: >-
       {{ take_down_run | default(false) and lookup('warren.load.cluster').keep
          and lookup('warren.load._run', 'planned') }}
@@ -54,11 +55,22 @@
       when: >-
         take_down_in_use or worker_cluster.endpoint != ''
         or take_down_run | default(false) and (not (worker_started or lookup('warren.load._run', 'worker_failed_to_start')) or take_down_stays)
-        or take_down_left | default(false) and (hostvars[worker_cluster.generator].load_lock.note is not defined or not worker_cluster.ours)
+        or take_down_left | default(false) and (hostvars[worker_cluster.generator].load_lock.note is not defined or not take_down_finds_ours)
 
     # Real and hollow workers have their pid files in the same place.
     - name: Stop the worker, and remember errors
       block:
+        - name: Stop the worker beside a manager that the settings leave out
+          ansible.builtin.import_role:
+            name: warren.load.worker
+            tasks_from: stopped
+            rolespec_validate: false
+          vars:
+            worker_cluster: "{{ lookup('warren.load.cluster') | combine({'worker_dir': lookup('warren.load.cluster').node_dir ~ '-worker'}) }}"
+          when:
+            - not (take_down_run | default(false) or take_down_left | default(false))
+            - inventory_hostname in groups['managers'] | default([]) | difference(worker_cluster.manager_hosts)
+
         - name: Stop the worker
           ansible.builtin.import_role:
             name: warren.load.worker
@@ -67,15 +79,21 @@
           vars:
             worker_stop_only: "{{ {'run': 'yes'} if take_down_left | default(false) else {} }}"
 
-        - name: Skip hosts without containers
+        # Only a run knows from its settings what was started.
+        - name: Skip hosts with nothing else to stop
           ansible.builtin.meta: end_host
-          when: take_down_left | default(false) or worker_cluster.worker_kind == 'hollow'
+          when: >-
+            take_down_run | default(false) and (worker_cluster.worker_kind == 'hollow' or not containerd_here and containerd_archive == '')
+            or take_down_left | default(false) and worker_stop is not changed
 
         - name: Stop the containers
           ansible.builtin.import_role:
             name: warren.load.containerd
             tasks_from: stopped
             rolespec_validate: false
+          vars:
+            # A cleanup keeps containers of unknown origin.
+            _containerd_stays: "{{ take_down_left | default(false) }}"
       rescue: *keep_trouble
 
 - name: Stop managers
@@ -90,7 +108,7 @@
       when: >-
         take_down_in_use or manager_cluster.endpoint != ''
         or take_down_run | default(false) and (not manager_started or take_down_stays)
-        or take_down_left | default(false) and (hostvars[manager_cluster.generator].load_lock.note is not defined or not manager_cluster.ours)
+        or take_down_left | default(false) and (hostvars[manager_cluster.generator].load_lock.note is not defined or not take_down_finds_ours)
 
     - name: Skip hosts where no manager was started
       ansible.builtin.meta: end_host

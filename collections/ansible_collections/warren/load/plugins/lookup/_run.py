@@ -91,6 +91,8 @@ VALUES: dict[str, Callable[[Run], object]] = {
     "replaces_kept": lambda run: run.state.replaces_kept,
     "restores": lambda run: run.state.restores,
     "claimed_by_another": lambda run: "claims" in run.state.preflight,
+    "cluster_is_down": stopped_nodes.cluster_is_down,
+    "has_node_of_a_run": stopped_nodes.has_node_of_a_run,
     "node_removal": stopped_nodes.removal_arguments,
     "planned": lambda run: run.state.plan is not None,
     # Lookups used by the tasks that lock the cluster and clean it up.

@@ -24,6 +24,7 @@ from ansible_collections.warren.load.tests.support.ssh_hosts import (
 
 __all__ = ["ssh_hosts"]  # the fixture
 
+STARTED = "pgrep -af '[/]var/lib/warren-load/'"  # lists the programs that the playbooks started on a host
 LOOK = """
 id -un
 sudo -n id -un 2>&1
@@ -140,3 +141,19 @@ def test_real_containers_are_watched_and_removed_as_root(ssh_hosts: SshHosts) ->
     assert container_worlds.orphans(said) == dict.fromkeys({"one"} | (there - left), "stopped")
     assert "They are being removed." in said
     assert ssh_hosts.run("worker-1", f"{ctr}; ps -C containerd-shim -o args=") == ""
+
+    ssh_hosts.play("cluster-down")
+    assert ssh_hosts.run("worker-1", STARTED) == ""
+    said = " ".join(ssh_hosts.play("cleanup", **settings).split())
+    assert "is not running, so only its hosts are left to clean up" in said
+
+
+@pytest.mark.long
+def test_cluster_down_stops_a_worker_beside_a_manager_that_its_settings_leave_out(tmp_path: Path) -> None:
+    with made(tmp_path, {f"manager-{number}": "managers" for number in (1, 2, 3)}) as hosts:
+        (hosts.inventory / "workers.json").write_text(json.dumps({"workers": {"hosts": {"manager-3": {}}}}))
+        binary = str(hosts.program("--clock-factor", "10"))
+        hosts.play("cluster-up", warren_load_binary=binary, warren_load_worker_kind="hollow")
+        assert "hollow-workers" in hosts.run("manager-3", STARTED)
+        hosts.play("cluster-down", warren_load_binary=binary, warren_load_managers=1)
+        assert hosts.run("manager-3", STARTED) == ""

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decide which nodes to remove from a cluster after take_down.yml has stopped workers. PRIVATE to the collection."""
+"""Decide which nodes have stopped, which to stop, and which to remove from a cluster. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -10,12 +10,33 @@ from collections.abc import Iterator
 from ansible_collections.warren.load.plugins.module_utils.api.hollow_nodes import is_numbered
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of_node
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, rows_at
 
 from .run import Run
 from .state import Result
 
 SILENT_HEARTBEATS = 3  # a hollow node that misses this many heartbeats has no process any more
+
+
+def cluster_is_down(run: Run) -> bool:
+    """Return whether a cleanup has found no manager of a cluster that these playbooks start.
+
+    Warren cannot start on old data, so the services of such a cluster are gone.
+    """
+    settings = run.settings
+    if settings["sandbox"]:
+        return not settings["running_managers"]
+    reports = [run.state.inspected.get(host, {}) for host in settings["manager_hosts"]]
+    return settings["ours"] and all(
+        "processes" in report and all(process["kind"] != "manager" for process in report["processes"])
+        for report in reports
+    )
+
+
+def has_node_of_a_run(run: Run) -> bool:
+    """Return whether a cleanup has found a node on this host that a run started for itself."""
+    processes = rows_at(run.state.inspected.get(run.host, {}), "processes")
+    return any(lookup(process, "labels.run") == "yes" for process in processes)
 
 
 def removal_arguments(run: Run) -> Result:
@@ -52,6 +73,8 @@ def _has_stopped(run: Run, host: str, stop_variable: str) -> bool:
 def _cluster_stays(run: Run) -> bool:
     if run.settings["_embedded"]:
         return bool(run.settings["running_managers"] or run.settings["_network"]["running"])
+    if run.variables.get("take_down_left") and cluster_is_down(run):
+        return False
     return not any(_has_stopped(run, host, "manager_stop") for host in run.settings["manager_hosts"])
 
 

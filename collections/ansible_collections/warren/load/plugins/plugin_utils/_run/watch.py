@@ -38,8 +38,9 @@ def _nodes_should_run(run: Run) -> bool:
 
 def find_nodes(run: Run, host: Host) -> None:
     """Record which nodes run on this host, for cleanup.yml."""
-    if run.looks_for_nodes and run.host in run.hosts_to_inspect:
-        run.state.inspected[run.host] = host_info(run, host, everything=True)
+    is_own_manager = run.settings["ours"] and not run.settings["sandbox"] and run.host in run.settings["manager_hosts"]
+    if (run.looks_for_nodes or is_own_manager) and run.host in run.hosts_to_inspect:
+        run.state.inspected[run.host] = host_info(run, host, everything=run.looks_for_nodes)
 
 
 def stop_watching(run: Run, host: Host) -> Result:

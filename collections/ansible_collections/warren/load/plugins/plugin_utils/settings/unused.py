@@ -95,7 +95,7 @@ def unused_by_playbook(playbook: str, provider: str) -> Reasons:
 
 def unused_by_cluster(cluster: Settings, playbook: str, holds_without_churn: bool) -> Reasons:
     """Yield the settings that have no effect on this kind of cluster or run, with the reason."""
-    yield from _unused_start_settings(cluster)
+    yield from _unused_start_settings(cluster, playbook)
     yield from _unused_simulation_settings(cluster, playbook)
     yield from _unused_worker_settings(cluster)
     if cluster["tls"] == "plaintext":
@@ -107,12 +107,13 @@ def unused_by_cluster(cluster: Settings, playbook: str, holds_without_churn: boo
     yield from _unused_fault_settings(cluster)
 
 
-def _unused_start_settings(cluster: Settings) -> Reasons:
+def _unused_start_settings(cluster: Settings, playbook: str) -> Reasons:
     """Yield the unused settings among those that say how to start the cluster."""
     if cluster["endpoint"]:
         address_settings = ["raft_address"] if cluster["_read_only"] else MANAGER_ADDRESS_SETTINGS
         yield ("binary", "binary_sha256", "sandbox", *address_settings), f"{PREFIX}endpoint names a running cluster."
-    if not cluster["ours"]:
+    # cluster-down needs no program to stop and wipe the nodes.
+    if not cluster["ours"] and (cluster["endpoint"] or playbook != "cluster-down"):
         start_settings = ("managers", "wipe", "worker_kind", "install_runtime", "memory_profile_rate", "image_archive")
         yield start_settings, "these playbooks do not start this cluster."
     if cluster["_embedded"]:

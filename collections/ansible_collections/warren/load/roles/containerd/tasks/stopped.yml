@@ -1,6 +1,6 @@
 ---
 - name: Clear the network namespace of containers
-  when: containerd_here
+  when: containerd_here and not _containerd_stays | default(false)
   block:
     # Warren leaves its containers running when it exits. The caller's CONTAINERD_ADDRESS would lead ctr to the user's own containerd.
     - name: Stop and delete the containers
@@ -23,6 +23,9 @@
   warren.load.process:
     name: The registry
     state: stopped
-    pid_file: "{{ containerd_dir }}/registry.json"
-    wipe: "{{ [] if containerd_here else [containerd_dir ~ '/images.tar'] }}"
-  when: containerd_here or containerd_archive != ''
+    pid_file: "{{ item }}/registry.json"
+    wipe: "{{ [] if containerd_here else [item ~ '/images.tar'] }}"
+  # On a host of the group managers, the worker's folder depends on how many managers were started.
+  loop: >-
+    {{ [containerd_cluster.node_dir ~ '/containerd', containerd_cluster.node_dir ~ '-worker/containerd']
+       if inventory_hostname in groups['managers'] | default([]) else [containerd_dir] }}

@@ -7,4 +7,6 @@
     only_labels: "{{ hollow_workers_stop_only }}"
     wipe: ["{{ hollow_workers_cluster.dir }}/{{ item }}{{ '/' ~ hollow_workers_cluster['_issued_name'] if hollow_workers_keep_log | default(false) else '' }}"]
   register: hollow_workers_stop
-  loop: "{{ hollow_workers_cluster.workers_apart or [hollow_workers_cluster.fleet.name] }}"
+  loop: >-
+    {{ ((hollow_workers_cluster.workers_apart or [hollow_workers_cluster.fleet.name])
+        + hollow_workers_cluster.running | selectattr('labels.workers', 'defined') | map(attribute='node') | list) | unique }}

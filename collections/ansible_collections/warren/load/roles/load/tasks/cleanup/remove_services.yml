@@ -2,12 +2,12 @@
 # Removes the services and container records that earlier runs left in a running cluster. Only services named after a run are removed.
 - name: Report that there is no cluster to clean
   ansible.builtin.debug:
-    msg: "Cluster {{ load_cluster.name }} is not running, so there is nothing to clean up."
-  when: load_cluster.sandbox and load_cluster.running_managers | length == 0
+    msg: "Cluster {{ load_cluster.name }} is not running, so {{ 'there is nothing' if load_cluster.sandbox else 'only its hosts are left' }} to clean up."
+  when: lookup('warren.load._run', 'cluster_is_down')
 
 - name: Clean the cluster
   when:
-    - not load_cluster.sandbox or load_cluster.running_managers | length > 0
+    - not lookup('warren.load._run', 'cluster_is_down')
     # The cluster of a power cut may have no manager, and is removed with its hosts.
     - load_cluster.found.loop_disk | default('') == ''
   vars:

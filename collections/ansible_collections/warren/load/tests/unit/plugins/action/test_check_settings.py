@@ -145,6 +145,10 @@ def test_other_playbooks_warn(check, monkeypatch, playbook, option, inventory, p
     assert part in found
 
 
+def test_cluster_down_wipes_without_being_told_the_program(check):
+    assert check("wipe=true", playbook="cluster-down", inventory="") == []
+
+
 def test_namespace_hosts_need_root(check, monkeypatch, tmp_path):
     monkeypatch.setattr("os.geteuid", lambda: 4242)
     monkeypatch.setattr(sys, "platform", "linux")
