@@ -53,7 +53,7 @@ def why_invalid(
 
     The load generator may have added delay or sent less load than planned, or a host may have been short of CPU.
     """
-    if verdict != "pass" and (failure := _bed_failure(row, measurements, audit)):
+    if verdict != "pass" and not row.size and (failure := _bed_failure(row, measurements, audit)):
         return failure
     if check.fails(measured.value) and (excuse := _busy_host_reason(row, measurements, audit, check, measured)):
         return excuse

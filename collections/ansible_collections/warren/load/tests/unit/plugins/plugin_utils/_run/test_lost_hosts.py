@@ -109,6 +109,7 @@ MISSES = {
     "containers": {"died": 4, "silent_hosts": 1, "left": 2},
     "create": {"failed": 3, "ambiguous": 0},
     "replies": {"wrong": 1},
+    "await": {"settled": True, "nodes_ready": 2},  # a small cluster is no miss
     "resources": {"ended": 1, "crashed_nodes": ["worker-2"], "manager_rss_max": {"value": 9000, "unit": "MB"}},
 }
 
