@@ -13,11 +13,14 @@ import functools
 import html
 import json
 import re
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from urllib.parse import quote, quote_plus
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
 
 REMOVED = "(removed)"
 MIN_SECRET_LENGTH = 6  # a known secret must be at least this long to be masked wherever it appears
+CONTEXT_BYTES = 16384  # more than any secret takes together with its heading
 
 # Words that mark a variable or key name as holding a secret.
 _WORDS = (
@@ -305,3 +308,18 @@ NOTHING_KNOWN = Secrets()
 def masked(text: str) -> str:
     """Return ``text`` with anything that looks like a secret masked. Uses patterns only, no known values."""
     return NOTHING_KNOWN.out_of(text)
+
+
+def masked_end(read_end: Callable[[int], bytes], size: int) -> str:
+    """Return at most ``size`` characters from the end of a log, masked. ``read_end`` returns the log's last bytes.
+
+    A secret is recognised only as a whole, or by its heading, so more is read and masked than is returned. The result
+    begins with a whole line or word, because the controller has further secrets to find in it.
+    """
+    content = read_end(size + CONTEXT_BYTES)
+    text = masked(untrusted.sanitise_text(content.decode("utf-8", "replace")))
+    cut = max(len(text) - size, CONTEXT_BYTES if len(content) >= size + CONTEXT_BYTES else 0)
+    if not cut:
+        return text
+    boundary = re.compile(r"\n(?!\Z)").search(text, cut - 1) or re.compile(r"\s").search(text, cut - 1)
+    return text[boundary.end() :] if boundary else ""

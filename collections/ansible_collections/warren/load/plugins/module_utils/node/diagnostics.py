@@ -19,10 +19,10 @@ from datetime import datetime
 from typing import TYPE_CHECKING, Any, TypedDict
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.module_utils.masking import masked
+from ansible_collections.warren.load.plugins.module_utils.masking import masked, masked_end
 from ansible_collections.warren.load.plugins.module_utils.node import runtimes, warren_nodes
 
-from . import commands, containerd, host, log_ends, process_table, targets
+from . import commands, containerd, host, process_table, targets
 from .sampler import log_lines, metrics_page
 
 if TYPE_CHECKING:
@@ -275,7 +275,7 @@ def _last_log_lines(path: str) -> list[str]:
 
 
 def _masked_end(path: str, size: int) -> str:
-    return log_ends.masked_end(lambda count: log_lines.tail(path, count), size)
+    return masked_end(lambda count: log_lines.tail(path, count), size)
 
 
 def _log_files(name: str, log: str) -> dict[str, str]:

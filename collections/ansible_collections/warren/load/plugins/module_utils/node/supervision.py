@@ -21,11 +21,10 @@ from collections.abc import Sequence
 from dataclasses import asdict, dataclass, field, replace
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.module_utils.masking import masked
+from ansible_collections.warren.load.plugins.module_utils.masking import masked, masked_end
 from ansible_collections.warren.load.plugins.module_utils.node import (
     commands,
     isolation,
-    log_ends,
     loop_disk,
     ports,
     process_table,
@@ -419,7 +418,7 @@ def remove(paths: Sequence[str]) -> None:
 
 def log_tail(path: str, lines: int = TAIL_LINES) -> list[str]:
     """Return the log's last lines, with secrets masked and with control characters and usage text removed."""
-    text = log_ends.masked_end(lambda size: _last_bytes(path, size), TAIL_BYTES)
+    text = masked_end(lambda size: _last_bytes(path, size), TAIL_BYTES)
     return USAGE.sub("", text).splitlines()[-lines:]
 
 

@@ -42,7 +42,8 @@ _ANY_LOG = "sudo sh -c 'journalctl -q {}; grep -D skip . /proc/{}/fd/1'"
 def crashed_nodes(evidence: Evidence) -> Iterator[Finding]:
     recorded = start_crashes.recorded(evidence.measurements)
     for crash in start_crashes.distinct(evidence.measurements):
-        example = next(one for one in recorded if {**one, "node": crash["node"]} == crash)  # with a single node's name
+        # The crash may stand for several nodes. Show the log of the first.
+        first = next(row for row in recorded if {**row, "node": crash["node"]} == crash)
         yield Finding(
             start_crashes.FINDING,
             "problem",
@@ -50,7 +51,7 @@ def crashed_nodes(evidence: Evidence) -> Iterator[Finding]:
             ", ".join(start_crashes.evidence(crash)),
             objective="process-stability",
             defects=[START_PANIC.id] if crash["known"] else [],
-            details=[*start_crashes.evidence(crash), *start_crashes.log_place(example, evidence.kept_logs)],
+            details=[*start_crashes.evidence(crash), *start_crashes.log_place(first, evidence.kept_logs)],
             advice=start_crashes.advice(crash["stack"]),
         )
 

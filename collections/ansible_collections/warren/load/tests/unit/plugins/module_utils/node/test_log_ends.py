@@ -9,7 +9,8 @@ import tarfile
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import diagnostics, log_ends, supervision
+from ansible_collections.warren.load.plugins.module_utils import masking
+from ansible_collections.warren.load.plugins.module_utils.node import diagnostics, supervision
 
 TOKENS = ("7c1f" * 16, "wrn_Zq8" + "Kx4" * 9)  # that of v1.6.0, and one that only its heading gives away
 
@@ -21,21 +22,21 @@ def start_up(token):
 @pytest.mark.parametrize("token", TOKENS)
 @pytest.mark.parametrize("before", [0, 200])
 def test_no_cut_leaves_a_part_of_a_token(monkeypatch, token, before):
-    monkeypatch.setattr(log_ends, "CONTEXT_BYTES", 100)
+    monkeypatch.setattr(masking, "CONTEXT_BYTES", 100)
     log = ("an earlier line\n" * before + start_up(token) + "a later line\n" * 20).encode()
     for size in range(30, 700):
-        end = log_ends.masked_end(lambda count: log[-count:], size)
+        end = masking.masked_end(lambda count: log[-count:], size)
         assert token[-4:] not in end
         assert end.endswith("a later line\n")
         assert len(end) <= size
 
 
 def test_a_short_log_is_whole():
-    assert log_ends.masked_end(lambda _count: b"first\nlast", 10) == "first\nlast"
+    assert masking.masked_end(lambda _count: b"first\nlast", 10) == "first\nlast"
 
 
 def test_a_single_long_line_keeps_its_last_words():
-    assert log_ends.masked_end(lambda _count: b"one two three", 8) == "three"
+    assert masking.masked_end(lambda _count: b"one two three", 8) == "three"
 
 
 @pytest.mark.parametrize("token", TOKENS)
