@@ -223,10 +223,7 @@ def explain_missing(
         if node.id not in waiting_by_node and node.status == "down"
     ][:MAX_NODES]
     if nodes and not ready:
-        messages.append(
-            f"None of {pluralize(len(nodes), 'node')} is ready: if the workers have lost the leader, playbook "
-            "cluster-up reconnects them."
-        )
+        messages.append(f"None of {pluralize(len(nodes), 'node')} is ready.")
     return messages + _describe_failures(failed)
 
 

@@ -238,6 +238,11 @@ def _repeated_objectives(rows: Sequence[Judgement], document: Results) -> set[st
     repeated = {name for index, name in enumerate(names) if counts[name] in map(counts.get, names[:index])}
     if main == leading_objective(document["measurements"]):  # each failed start also counts as a change
         repeated.add("containers-stable")
+    table = causes.Causes(document["measurements"])
+    if main != "side-effects" and all(
+        table.rank(row) < 0 for row in rows if causes.objective_id(row) == "side-effects"
+    ):
+        repeated.add("side-effects")
     return repeated
 
 

@@ -54,6 +54,7 @@ def test_containers_that_change_whatever_the_step_fail_only_the_replica_counts(s
             "its misses are those of the row Replica counts",
             False,
         )
+    assert not any("Side effects" in text or "Step " in text for text in stored.card().problems[0].effects)
     assert stored.card().sentence.startswith("1 row failed: Replica counts.")
 
 
