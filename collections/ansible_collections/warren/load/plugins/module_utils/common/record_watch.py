@@ -17,6 +17,7 @@ import time
 import typing as t
 from collections import Counter
 
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of, run_id_of_failing
@@ -52,6 +53,8 @@ NODE_POLL_INTERVAL = 10.0
 POLL_INTERVAL_FACTOR = 100  # polling uses at most 1/100 of the time
 # Number of records to process before yielding to the event loop, so that timed calls are not delayed.
 RECORDS_PER_BATCH = 50
+MAX_DOWN_INTERVAL = 30.0  # seconds between two looks for nodes that are down
+MAX_DOWN_NODES, MAX_ID_LENGTH = 100, 253  # the controller reads only the start of a large status
 
 
 class State(t.NamedTuple):
@@ -223,6 +226,29 @@ def container_times(events: Iterable[dict[str, t.Any]]) -> dict[str, dict[str, f
             for container in event["ended"]:
                 times["ended"].setdefault(container, event["at"])
     return times
+
+
+@contextlib.asynccontextmanager
+async def watch_nodes(cluster: Cluster, reporter: Reporter) -> AsyncIterator[None]:
+    """Tell the controller which nodes Warren lists as down during the block. Polls at most once per heartbeat."""
+
+    async def watch() -> None:
+        poll_seconds = 0.0
+        while True:
+            await asyncio.sleep(min(max(HEARTBEAT, POLL_INTERVAL_FACTOR * poll_seconds), MAX_DOWN_INTERVAL))
+            began = time.monotonic()
+            with contextlib.suppress(WarrenError), call_times.unmeasured():
+                down = [node for node in (await cluster.read("ListNodes")).nodes if node.status == "down"]
+                down.sort(key=lambda node: nanoseconds(node.last_heartbeat), reverse=True)
+                reporter.report_down([node.id[:MAX_ID_LENGTH] for node in down[:MAX_DOWN_NODES]])
+            poll_seconds = time.monotonic() - began
+
+    task = asyncio.create_task(watch())
+    try:
+        yield
+    finally:
+        task.cancel()
+        await asyncio.gather(task, return_exceptions=True)
 
 
 @contextlib.asynccontextmanager

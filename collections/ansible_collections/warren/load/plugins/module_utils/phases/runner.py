@@ -38,9 +38,9 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
 )
 from ansible_collections.warren.load.plugins.module_utils.api.http2 import HPACK_IMPORT_ERROR
 from ansible_collections.warren.load.plugins.module_utils.api.schema import PROTOBUF_IMPORT_ERROR
-from ansible_collections.warren.load.plugins.module_utils.common import down_nodes, withdrawal
+from ansible_collections.warren.load.plugins.module_utils.common import withdrawal
 from ansible_collections.warren.load.plugins.module_utils.common.observing import most_frequent
-from ansible_collections.warren.load.plugins.module_utils.common.record_watch import watch_records
+from ansible_collections.warren.load.plugins.module_utils.common.record_watch import watch_nodes, watch_records
 from ansible_collections.warren.load.plugins.module_utils.common.retries import Retries
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import KINDS, RENAMED
@@ -277,7 +277,7 @@ def run_phase(
                     withdrawal.watching(cluster, reporter, adds_nodes=params.get("dimension") == "nodes")
                     if renews_claim
                     else nullcontext(),
-                    down_nodes.watching(cluster, reporter) if renews_claim else nullcontext(),
+                    watch_nodes(cluster, reporter) if renews_claim else nullcontext(),
                     watch_records(cluster, params["run_id"], reporter) if watching else nullcontext(),
                 ):
                     measurements = await phase(cluster, options, reporter)

@@ -11,13 +11,13 @@ from types import SimpleNamespace
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.common import down_nodes
+from ansible_collections.warren.load.plugins.module_utils.common import record_watch
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
 
 def test_the_status_has_the_nodes_that_went_down_last_even_after_a_failed_poll(tmp_path, monkeypatch):
-    monkeypatch.setattr(down_nodes, "MAX_INTERVAL", 0)
-    monkeypatch.setattr(down_nodes, "MAX_NODES", 1)
+    monkeypatch.setattr(record_watch, "MAX_DOWN_INTERVAL", 0)
+    monkeypatch.setattr(record_watch, "MAX_DOWN_NODES", 1)
     states = {"stale": "down", "lost": "down", "sound": "ready"}
     nodes = [
         message("Node")(id=name, status=status, last_heartbeat={"seconds": second})
@@ -32,7 +32,7 @@ def test_the_status_has_the_nodes_that_went_down_last_even_after_a_failed_poll(t
         return SimpleNamespace(nodes=nodes)
 
     async def phase(reporter):
-        async with down_nodes.watching(SimpleNamespace(read=read), reporter):
+        async with record_watch.watch_nodes(SimpleNamespace(read=read), reporter):
             for _turn in range(5):
                 await asyncio.sleep(0)
 
