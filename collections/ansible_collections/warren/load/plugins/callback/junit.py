@@ -201,7 +201,9 @@ class CallbackModule(CallbackBase):
             message="The run was interrupted, or is still running.",
         )
         plays = playbook.get_plays()
-        self._is_load_test = any(_has_plan(play.tasks) or LOAD_ROLE in map(str, play.roles) for play in plays)
+        self._is_load_test = any(
+            _has_plan(play.tasks) or LOAD_ROLE in ansible_compat.listed_roles(play) for play in plays
+        )
         self._add_case(self._playbook_case)
 
     def _on_task_start(self, host: t.Any, task: t.Any) -> None:

@@ -89,7 +89,7 @@ class Sandbox:
         self.runs += 1
         private = self.folder / f"runner-{self.runs}"
         private.mkdir(parents=True)
-        junit = JunitWatch(playbook, self.results)
+        junit = JunitWatch(playbook, self.results, arguments)
         runner = ansible_runner.run(
             private_data_dir=str(private),
             project_dir=str(ROOT),
@@ -123,7 +123,7 @@ class Sandbox:
     ) -> subprocess.CompletedProcess[str]:
         """Runs playbooks/PLAYBOOK.yml with no terminal to ask on; its output is as a person would read it in a log."""
         found = inventory if isinstance(inventory, Path) else ROOT / "inventories" / inventory
-        junit = JunitWatch(playbook, self.results)
+        junit = JunitWatch(playbook, self.results, arguments)
         done = subprocess.run(
             [
                 f"{Path(sys.executable).parent}/ansible-playbook",

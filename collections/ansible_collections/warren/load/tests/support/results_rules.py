@@ -9,12 +9,14 @@ from __future__ import annotations
 import json
 import re
 import xml.etree.ElementTree as ET
+from collections.abc import Sequence
 from pathlib import Path
 
 import jsonschema
 
 SCHEMA = Path(__file__).parents[2] / "docs/results.schema.json"
 FILES = ("results.json", "report.txt", "report.md", "report.html", "junit.xml")
+SKIPPING = ("--limit", "--tags", "--skip-tags", "--start-at-task")
 
 # What Jenkins' xunit plugin accepts (its junit-10.xsd), written down as far as our reports go: the attributes of each
 # element (required ones with a *) and the elements that it may hold.
@@ -69,7 +71,8 @@ def junit_problems(path: Path) -> list[str]:
 class JunitWatch:
     """Checks that the JUnit report which a playbook writes agrees with its exit code. Create it before the playbook."""
 
-    def __init__(self, playbook: str, results: object) -> None:
+    def __init__(self, playbook: str, results: object, arguments: Sequence[str] = ()) -> None:
+        self._skips_tasks = any(option in word for word in arguments for option in SKIPPING)
         self._case = f"{Path(playbook).stem.replace('_', '-')} runs to its end"
         self._path = Path(str(results), "junit.xml")
         self._before = self._stamp()
@@ -86,7 +89,7 @@ class JunitWatch:
             return  # another playbook runs at the same time
         red = [element.attrib for element in root.iter() if element.tag in ("failure", "error")]
         # Ansible exits with 0 if --limit or --tags skips the load. Only the report can say that nothing was tested.
-        if [attributes.get("type") for attributes in red] != ["no-verdict"]:
+        if not (self._skips_tasks and [attributes.get("type") for attributes in red] == ["no-verdict"]):
             assert bool(red) == bool(code), f"the exit code is {code}, but the red cases of {self._path} are {red}"
 
 

@@ -12,6 +12,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
+from ansible.playbook.role import Role
 
 from ansible_collections.warren.load.plugins.callback import junit
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
@@ -486,3 +487,15 @@ def test_a_host_that_a_green_run_did_without_is_no_error(playing, green, failure
     playing.end(failures=failures)
     assert playing.cases()["tasks", "[bad] Join"] == state
     assert "no route" in playing.path.read_text()
+
+
+@pytest.mark.parametrize(("is_imported", "is_written"), [(False, True), (True, False)])
+def test_a_playbook_that_only_borrows_tasks_of_the_load_role_writes_no_report(
+    monkeypatch, tmp_path, is_imported, is_written
+):
+    """As cluster-down.yml does, which CI runs between a load test and the upload of its report."""
+    play = Play({"warren_load_results_dir": str(tmp_path)}, actions=("ansible.builtin.ping",))
+    play.roles = [Role(from_include=is_imported)]
+    play.roles[0]._role_collection, play.roles[0]._role_name = junit.LOAD_ROLE.rsplit(".", 1)
+    Run(monkeypatch, None, plays=[play]).end()
+    assert (tmp_path / "junit.xml").exists() == is_written
