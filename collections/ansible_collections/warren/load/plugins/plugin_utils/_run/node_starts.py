@@ -44,7 +44,10 @@ def count(run: Run, host: Host) -> None:
 def record_failure(run: Run, host: Host) -> None:
     """Record the crash, if any, behind the failure that a rescue section caught while nodes were started."""
     result = run.variables.get("ansible_failed_result") or {}
-    start_blame.record(run, result, is_worker=run.host in run.state.missing_workers)
+    token_request = run.variables.get("manager_token") or {}  # its own task never fails, to hide the token
+    start_blame.record(
+        run, token_request if "_symptom" in token_request else result, is_worker=run.host in run.state.missing_workers
+    )
     crash: Crash | None = result.get("_crash")
     if crash:
         if _was_refused(run, crash):

@@ -114,6 +114,8 @@ def _failures(run: Run) -> list[FailedStart]:
     # A crash explains the calls that failed after it.
     if crashes and not any(failure["node"] == crashes[0]["node"] for failure in failures):
         crash = crashes[0]
+        if not (crash["stack"] or crash["code"]):  # nobody saw why it ended, so it may have been killed
+            return []
         observed = symptoms.Symptom(kind=symptoms.EXITED, text=start_crashes.title(crash), call="", load=0.0)
         is_worker = crash["node"] in run.settings["worker_hosts"]
         return [
@@ -134,24 +136,34 @@ def _is_warren(run: Run, failure: FailedStart) -> bool:
 
 
 def _can_be_the_build(run: Run, failure: FailedStart) -> bool:
-    observed, last_words = failure["symptom"], "\n".join(failure["log"][-LOG_LINES:])
-    if observed is None or failure["code"] in _FOREIGN_EXITS or _MACHINE.search(f"{observed['text']}\n{last_words}"):
+    observed = failure["symptom"]
+    if observed is None or failure["code"] in _FOREIGN_EXITS:
+        return False
+    # A sound node also warns of ports that it can do without, so only its errors and its last line count.
+    errors = [line for line in failure["log"] if line.startswith(("Error", "fatal error"))]
+    last_words = "\n".join([*errors, *failure["log"][-1:]])
+    if _MACHINE.search(f"{observed['text']}\n{last_words}"):
         return False
     is_warren = _is_warren(run, failure)
-    if not is_warren:
-        public = public_variables(*run.variables.context[1:], run.variables.context[0])
-        if any(map(public.is_from_user, _CONNECTION)):
-            return False
+    if _has_connection_settings(run) and not (is_warren and observed["kind"] == symptoms.EXITED):
+        return False
     if failure["node"] and not is_warren and not any(map(from_message, failure["log"][-LOG_LINES:])):
         return False  # a hollow worker that quotes no reply of Warren's has failed by itself
     if observed["kind"] == symptoms.NO_WORKERS:
         return bool(run.settings["hollow_workers"] or run.settings["worker_hosts"])
-    if failure["is_worker"] and "containerd" in last_words.rpartition("\n")[2]:
+    if failure["is_worker"] and any("containerd" in line for line in errors):
         trial = run.state.container_trials.get(failure["node"])
         return trial is not None and trial["error"] is None
-    is_founder = failure["node"] == run.settings["manager_hosts"][0]
-    may_be_network = observed["kind"] in (symptoms.TIMED_OUT, symptoms.NO_CONNECTION) or _NETWORK.search(last_words)
-    return is_founder or run.settings["_embedded"] or not may_be_network
+    if run.settings["_embedded"] or failure["node"] == run.settings["manager_hosts"][0]:
+        return True
+    # Between the user's hosts, the network may fail, and an address may be a name that no certificate has.
+    has_no_reply = observed["kind"] in (symptoms.TIMED_OUT, symptoms.NO_CONNECTION)
+    return not (has_no_reply or _NETWORK.search(last_words) or "x509" in last_words)
+
+
+def _has_connection_settings(run: Run) -> bool:
+    variables, templar, loader = run.variables.context
+    return any(map(public_variables(templar, loader, variables).is_from_user, _CONNECTION))
 
 
 def _was_busy(failure: FailedStart) -> bool:

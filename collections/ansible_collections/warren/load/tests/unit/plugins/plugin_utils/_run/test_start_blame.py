@@ -89,6 +89,7 @@ def test_a_refused_call_fails_the_build_even_if_an_allowed_worker_is_missing(con
         ("manager-1", exited("manager-1", "Error: mkdir /var/lib/warren: permission denied")),
         ("manager-1", exited("manager-1", "Error: unknown flag: --mine")),
         ("manager-1", exited("manager-1", "sh: warren: not found", 127)),
+        ("manager-1", exited("manager-1", "Done", 0) | {"log_tail": ["Error: permission denied", "", "", "Done"]}),
         ("manager-1", exited("manager-1", "", -9)),
         ("manager-1", exited("manager-1", "", 2, stack=CRASH["stack"], known=True)),
         ("localhost", exited("hollow-workers", "ModuleNotFoundError: grpc")),
@@ -107,6 +108,15 @@ def test_what_the_machine_or_a_known_defect_can_explain_stays_an_error(conclude,
 )
 def test_a_failed_call_stays_an_error_if_the_user_can_be_the_cause(conclude, given):
     assert conclude(preflight=call(symptoms.WRONG_REPLY, "The TLS handshake failed"), **given)[:2] == ("error", [])
+
+
+def test_a_dialect_of_the_users_can_be_why_a_manager_never_seems_ready(conclude):
+    assert conclude(("manager-1", hung(load=1.0)), dialect="containers")[0] == "error"
+
+
+def test_a_warning_about_a_port_does_not_excuse_a_later_error(conclude):
+    log = ["Warning: DNS: address already in use", "Error: bucket not found"]
+    assert conclude(("manager-1", exited("manager-1", log[-1]) | {"log_tail": log}))[0] == "fail"
 
 
 def test_an_allowed_missing_worker_does_not_turn_a_refusal_into_a_failure(conclude):
