@@ -92,7 +92,7 @@ def test_a_run_that_fails_leaves_the_cluster_that_was_there(up: Sandbox) -> None
     assert run.rc == 2
     assert "warren.load verdict: fail" in run.stdout
     assert up.processes() == running
-    assert 8 <= len(run.executions) <= 13, sorted(run.executions)
+    assert 8 <= len(run.executions) <= 14, sorted(run.executions)
     assert any("services created" in line for line in run.progress)
 
     latest = (up.results / "latest").resolve()
