@@ -471,7 +471,7 @@ def stop(params: _Params, check_mode: bool) -> _Result:
         return {**result, "running": record is not None}
     failure = supervision.SupervisionError(params["_failure"] or "", supervision.log_tail(params["log_file"] or ""))
     failure.crash = _find_crash(params) if params["_failure"] else None
-    failure.timed_out = not failure.crash
+    failure.timeout = str(failure)
     stopped_and_killed = supervision.stop(pid_file, params["stop_timeout"], wipe, params["ready_ports"])
     if params["_failure"]:
         raise failure
@@ -519,7 +519,7 @@ def send_signal(params: _Params, check_mode: bool) -> _Result:
 def _symptom(error: supervision.SupervisionError) -> symptoms.Symptom | None:
     if error.crash:
         return symptoms.symptom(symptoms.EXITED, str(error))
-    return symptoms.symptom(symptoms.TIMED_OUT, str(error)) if error.timed_out else None
+    return symptoms.symptom(symptoms.TIMED_OUT, error.timeout) if error.timeout else None
 
 
 def main() -> None:

@@ -67,7 +67,7 @@ class SupervisionError(Exception):
     """
 
     crash: start_crash.Crash | None = None
-    timed_out = False  # whether the program ran, but did not get ready
+    timeout = ""  # if the program ran but did not get ready, a sentence that says only that
 
     def __init__(self, message: str, log_tail: list[str] | None = None, returncode: int | None = None) -> None:
         super().__init__(message)
@@ -623,7 +623,7 @@ class _ReadyTimeout:
         waited = f"{self.seconds:g} s{' of computing' if computing else ''}"
         missing = "it does not listen yet" if matched else f"its log does not show {program.ready_pattern!r}"
         error = SupervisionError(f"{program.name} was not ready after {waited}: {missing}.", log_tail(program.log_file))
-        error.timed_out = True
+        error.timeout = f"{program.name} was not ready after {waited}."
         raise error
 
 

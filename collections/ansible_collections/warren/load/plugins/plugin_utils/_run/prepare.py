@@ -45,7 +45,7 @@ def prepare(run: Run, host: Host) -> None:
             state.preflight = host.call("preflight", _preflight_arguments(run))
         if state.preflight.get("failed"):
             _name_unread_hosts(run, host)
-            start_blame.record(run, state.preflight)
+            state.preflight = start_blame.without_advice(run, state.preflight)
         if not run.check_mode:  # in check mode, a failed preflight is shown in the plan instead of raised
             require_success(state.preflight)
         elif run.settings["ours"]:

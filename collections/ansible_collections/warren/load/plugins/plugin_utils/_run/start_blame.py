@@ -60,6 +60,17 @@ def record(run: Run, result: Result, *, is_worker: bool = False) -> None:
         )
 
 
+def without_advice(run: Run, result: Result) -> Result:
+    """Record a failed preflight check, and return it. If the build is to blame, its message advises no setting."""
+    record(run, result)
+    failures = _failures(run, has_failed=True)
+    return (
+        result | {"msg": f"{result['_symptom']['text']}."}
+        if result.get("_symptom") and _is_the_build(run, failures)
+        else result
+    )
+
+
 def read_manager_log(run: Run, host: Host, _name: str) -> None:
     """Store the end of the first manager's log. The task is delegated to its host."""
     name = run.settings["manager_hosts"][0]
@@ -71,7 +82,7 @@ def read_manager_log(run: Run, host: Host, _name: str) -> None:
 def measurement(run: Run) -> Result:
     """Return ``measurements.start`` if the build kept the run from beginning, or else {}."""
     failures = _failures(run)
-    if not failures or not all(_can_be_the_build(run, failure) and not _was_busy(failure) for failure in failures):
+    if not _is_the_build(run, failures):
         return {}
     failure = failures[0]
     observed = t.cast(symptoms.Symptom, failure["symptom"])
@@ -99,13 +110,14 @@ def bed_record(run: Run) -> Result:
     return {}
 
 
-def _failures(run: Run) -> list[FailedStart]:
+def _failures(run: Run, *, has_failed: bool = False) -> list[FailedStart]:
     """Return what kept a cluster that this run founded from coming up, if no known defect did."""
     state = run.state
     founded = state.manager_starts.get("attempts") or state.failed_starts.keys() & set(
         run.settings["manager_hosts"][:1]
     )
-    if state.plan or run.settings["simulated"] or not (run.settings["ours"] and founded and run.broken.keys() & PHASES):
+    has_failed = has_failed or not run.broken.keys().isdisjoint(PHASES)
+    if state.plan or run.settings["simulated"] or not (run.settings["ours"] and founded and has_failed):
         return []
     crashes = list(state.start_crashes.values())
     if state.failed_joins or any(crash["known"] or crash.get("full_disk") for crash in crashes):
@@ -127,6 +139,10 @@ def _failures(run: Run) -> list[FailedStart]:
     deciding = [failure for failure in failures if not failure["is_worker"]] or failures
     # If one node fails, the tasks of the others only report that it did.
     return [failure for failure in deciding if failure["symptom"] or failure["node"]]
+
+
+def _is_the_build(run: Run, failures: list[FailedStart]) -> bool:
+    return bool(failures) and all(_can_be_the_build(run, failure) and not _was_busy(failure) for failure in failures)
 
 
 def _is_warren(run: Run, failure: FailedStart) -> bool:

@@ -45,12 +45,12 @@ def conclude(run):
             tasks(stage, inventory_hostname=host, ansible_failed_result=result, manager_founded=founded)
         tasks("read_manager_log", "manager-1")
         tasks.host.answers["preflight"] = preflight
-        tasks("prepare", load_bring_up_trouble="" if preflight else ADVICE)
+        printed = tasks("prepare", load_bring_up_trouble="" if preflight else ADVICE)
         tasks("conclude")
         if not (results := tasks.host.results):
             return "error", [], ()
         missed = [row["id"] for row in results["judgement"]["objectives"] if row["verdict"] == "fail"]
-        assert not (missed and ADVICE in str(results))
+        assert not (missed and ADVICE in f"{results} {printed}")
         return results["judgement"]["verdict"], missed, content(results).problems
 
     return conclude
