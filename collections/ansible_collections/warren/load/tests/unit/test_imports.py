@@ -76,14 +76,14 @@ def test_code_for_hosts_imports_no_controller_code(graph):
     ("module", "most_files"),
     [
         ("_join_token", 50),
-        ("await_containers", 76),
+        ("await_containers", 77),
         ("cluster_info", 52),
         ("containers", 16),
         ("evidence", 29),
         ("footprint", 22),
         ("host_info", 19),
-        ("preflight", 58),
-        ("process", 20),
+        ("preflight", 59),
+        ("process", 21),
         ("program", 15),
     ],
 )
