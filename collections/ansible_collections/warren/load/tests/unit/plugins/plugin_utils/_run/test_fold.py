@@ -25,6 +25,7 @@ def test_a_run_that_went_well() -> None:
     audit = {"generator": {"valid": True}}
     latency = {"measurements": {"calls": 9}, "audit": audit, "stopped": None, "problems": ["Two calls were late"]}
     found = outcome(NOTHING | {"create": CREATED, "latency": latency}, resources={"ended": 0}, hollow={"sent": 3})
+    assert found["measurements"].pop("kept")["goroutines"]["unjudged"] == "no manager was sampled"
     assert found["measurements"] == {
         "create": CREATED["measurements"],
         "latency": {"calls": 9},
