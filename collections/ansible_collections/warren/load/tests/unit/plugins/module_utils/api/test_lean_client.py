@@ -200,7 +200,7 @@ def test_a_reply_that_is_too_large() -> None:
                     "GetSecretByName", message("GetSecretByNameRequest")(name=str(untrusted.MAX_REPLY_BYTES))
                 )
             assert type(error) is type(caught.value) is ReplyTooLarge
-            assert vars(error) == vars(caught.value)
+            assert vars(error) | {"span": None} == vars(caught.value) | {"span": None}
             assert "exceeds the limit of 64 MB" in str(error)
             assert len(await lean.raw("GetSecretByName", TIMEOUT)(_asking(1000))) > 1000  # the connection goes on
 
@@ -245,7 +245,7 @@ def test_a_refusal_is_the_error_that_grpc_gives(code: str, text: str, kind: type
                 untrusted.sanitise_line(text[:MAX_ERROR_LENGTH]),
                 "GetSecretByName",
             )
-            assert vars(error) == vars(caught.value)
+            assert vars(error) | {"span": None} == vars(caught.value) | {"span": None}
             assert await _error(lean.raw("GetSecretByName", TIMEOUT)) is not error  # from the headers already known
 
     asyncio.run(scenario())

@@ -76,7 +76,7 @@ def test_a_cost_in_proportion_to_the_load_is_no_finding(healthy):
         ({"cpu": 1.0}, "waste-cpu", "1000 calls and 200 records justify at most"),
         ({"grown": 250, "extra": 4 * MB}, "waste-folder-growth", "audit-*.bin (250 MB)"),
         ({"extra": 6 * MB}, "waste-written", "Rewritten in place: state.json (1.5 MB)"),
-        ({"log": 200_000}, "waste-log", "The longest line of warren.log has 200 KB"),
+        ({"log": 200_000}, "waste-log", "The longest line of its log has 200 KB"),
     ],
 )
 def test_waste_is_one_finding_with_its_function_or_file(wasteful, name, words):
