@@ -15,8 +15,10 @@ from ansible_collections.warren.load.plugins.module_utils.paired import namespac
 from ansible_collections.warren.load.plugins.plugin_utils.qualify import part_namespaces, parts
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.series import driver, launch
+from ansible_collections.warren.load.plugins.plugin_utils.series.children import Children
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import PARTS, Series
 from ansible_collections.warren.load.tests.support import stored_runs
+from ansible_collections.warren.load.tests.support.playbook_processes import Playbook
 from ansible_collections.warren.load.tests.support.scorecards import Stored
 
 NAMES = [name for name in parts.NAMES if name != "worker"]
@@ -180,7 +182,9 @@ def test_parts_run_in_turn_if_a_password_comes_from_the_network(cluster, tmp_pat
     check = f'[ "$(readlink /proc/self/ns/net)" = "{network}" ]' if needs_network else ":"
     script.write_text(f"#!/bin/sh\n{check} && echo password\n")
     script.chmod(0o700)
-    variables = {"warren_load_state_dir": str(tmp_path / "state")}
-    children = SimpleNamespace(arguments=[f"--vault-password-file={script}"], variables=variables, inventory="")
+    (tmp_path / "hosts").write_text("[generators]\ng\n[managers]\nmanager-1\n[all:vars]\nansible_connection=local\n")
+    variables = [f"warren_load_state_dir={tmp_path / 'state'} warren_load_sandbox=true"]
+    parent = Playbook(monkeypatch, variables, inventory=[tmp_path / "hosts"], vault_password_files=[str(script)])
+    children = Children({"resume": ""}, parent.play.vars, parent.seen())
     reason = "a playbook without a network cannot read these settings" if needs_network else ""
     assert part_namespaces.obstacle(cluster, children) == reason
