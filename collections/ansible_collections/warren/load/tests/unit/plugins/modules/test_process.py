@@ -9,6 +9,7 @@ import json
 import os
 import signal
 import sys
+import uuid
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
@@ -102,10 +103,11 @@ def test_who_was_there_before_a_run_is_no_ones_of_it_for_being_restarted(run: Ru
 
 
 def test_secrets_are_in_no_output(run: Run) -> None:
-    failed = run(argv=[sys.executable, "-c", "exit('open sesame')"], secrets=["open sesame"])
+    secret = f"open sesame {uuid.uuid4().hex}"  # a process hands each secret over only once
+    failed = run(argv=[sys.executable, "-c", f"exit({secret!r})"], secrets=[secret])
     assert failed["failed"] is True
     # Since core 2.22 a module hands its secrets to the controller, which masks the whole result.
-    if "open sesame" not in failed.pop("_ansible_new_secrets", []):
+    if secret not in failed.pop("_ansible_new_secrets", []):
         assert "open sesame" not in json.dumps(failed)
 
 
