@@ -1,6 +1,7 @@
 ---
 # A run or series has evaluated them at its start, but may have added hosts since.
-- name: Evaluate the settings
+# The lookups find the values under one name, whichever role has evaluated them.
+- name: Evaluate the settings  # noqa: var-naming[no-role-prefix]
   warren.load._evaluate:
     anew: "{{ not cluster_evaluated | default(false) }}"
   register: _load_evaluated
