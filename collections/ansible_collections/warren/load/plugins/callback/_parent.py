@@ -16,7 +16,6 @@ description:
   - The playbooks C(qualify), C(ab) and C(repeat) enable it for their runs.
 """
 
-import sys
 import typing as t
 
 from ansible.plugins.callback import CallbackBase
@@ -35,4 +34,4 @@ class CallbackModule(CallbackBase):
             inheritance.received().restore_variables(playbook.get_plays())
         except Exception as error:  # Ansible would only warn, and then test something else than the user asked for
             self._display.error(f"The run cannot read the variables of its series: {error}")
-            sys.exit(1)
+            raise SystemExit(1) from error

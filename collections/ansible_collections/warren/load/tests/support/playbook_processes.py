@@ -63,7 +63,7 @@ class Playbook:
         received = inherited_by(job)
         change(received.state)
         options = [word.partition("=") for word in job["arguments"]]
-        values = {name: [value for option, _, value in options if option == name] for name, _, _ in options}
+        values = {name: [option[2] for option in options if option[0] == name] for name, _equals, _value in options}
         with monkeypatch.context() as patch:
             patch.setattr(inheritance, "received", lambda: received)
             patch.setattr(constants, "INVENTORY_ENABLED", [inheritance.PLUGIN])

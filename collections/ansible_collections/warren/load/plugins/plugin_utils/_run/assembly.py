@@ -160,7 +160,7 @@ def _judgements(options: ReportOptions, measurements: Measurements) -> list[Judg
     judgements = judge_result.get("judgements", [])
     if not judgements:
         return judgements
-    owed = t.cast("list[Owed]", rows_at(options["plan"], "owed"))
+    owed = t.cast(list[Owed], rows_at(options["plan"], "owed"))
     return enforce(owed, judgements, measurements)
 
 

@@ -43,7 +43,7 @@ def crashed_nodes(evidence: Evidence) -> Iterator[Finding]:
     recorded = start_crashes.recorded(evidence.measurements)
     for crash in start_crashes.distinct(evidence.measurements):
         # The crash may stand for several nodes. Show the log of the first.
-        first = next(row for row in recorded if {**row, "node": crash["node"]} == crash)
+        first = next((row for row in recorded if {**row, "node": crash["node"]} == crash), crash)
         yield Finding(
             start_crashes.FINDING,
             "problem",

@@ -47,7 +47,7 @@ class Values:
         """Return the newest values that the playbook has registered."""
         hostvars = magic_variables(variables).get("hostvars") or {}
         facts = [ansible_compat.set_facts_of(hostvars, host) for host in ("localhost", generator_of(variables))]
-        results = [t.cast("Mapping[str, t.Any]", scope.get(REGISTERED, {})) for scope in (variables, *facts)]
+        results = [t.cast(Mapping[str, t.Any], scope.get(REGISTERED, {})) for scope in (variables, *facts)]
         newest = max(results, key=lambda result: result.get("time", 0))
         return cls(dict(newest["settings"])) if "settings" in newest else cls.of_series(variables)
 
@@ -55,7 +55,7 @@ class Values:
     def of_series(cls, variables: Variables) -> Values:
         """Return the values with which a run begins: those of its series, if it has one."""
         facts = ansible_compat.set_facts_of(magic_variables(variables).get("hostvars") or {}, "localhost")
-        return cls(dict(t.cast("Mapping[str, object]", facts.get(OF_SERIES, {}))))
+        return cls(dict(t.cast(Mapping[str, object], facts.get(OF_SERIES, {}))))
 
     def as_result(self) -> dict[str, object]:
         return {"settings": self.by_key, "time": time.monotonic_ns()}

@@ -42,8 +42,9 @@ def tasks(run):
     return made
 
 
-def lose(tasks, name, answer, result=NO_ROUTE, placed_on=("worker-1", "wl-hollow-1")):
+def lose(tasks, name, answer, result=None, placed_on=("worker-1", "wl-hollow-1")):
     """Return the failure of the test bed after host ``name`` gave ``result`` when its samples were collected."""
+    result = result or NO_ROUTE
     state, kind = tasks.run().state, name[:-2].replace("fleet", "other")
     history = {"time": 0.0, "running": [], "services": [], "records": container_times([]), "excused": {}}
     state.cleanup = {"containers": history | {"nodes": list(placed_on)}}
