@@ -6,8 +6,11 @@
 
 from __future__ import annotations
 
+import asyncio
+import contextlib
 import time
 import typing as t
+from collections.abc import AsyncIterator, Coroutine
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times, hollow_nodes
 from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply, require_reply
@@ -43,6 +46,17 @@ ELECTION_SECONDS = 10.0  # seconds to allow for a leader election
 MIN_READ_TIMEOUT = 1.0  # minimum read timeout in seconds; lets cleanup count what remains even after the deadline
 ENDED = ("complete", "failed")
 SCHEDULABLE_ROLES = hollow_nodes.SCHEDULABLE_ROLES
+
+
+@contextlib.asynccontextmanager
+async def in_background(work: Coroutine[object, object, None]) -> AsyncIterator[None]:
+    """Run ``work`` during the block, and then cancel it. Its errors are dropped."""
+    task = asyncio.create_task(work)
+    try:
+        yield
+    finally:
+        task.cancel()
+        await asyncio.gather(task, return_exceptions=True)
 
 
 def check_run_id(run_id: str) -> None:

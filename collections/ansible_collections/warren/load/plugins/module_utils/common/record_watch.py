@@ -33,7 +33,7 @@ from .container_ids import (
     nodes_of,
     service_histories,
 )
-from .observing import SCHEDULABLE_ROLES, Observer, is_active, is_running, nanoseconds, ready_workers
+from .observing import SCHEDULABLE_ROLES, Observer, in_background, is_active, is_running, nanoseconds, ready_workers
 
 if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator, Iterable
@@ -243,12 +243,8 @@ async def watch_nodes(cluster: Cluster, reporter: Reporter) -> AsyncIterator[Non
                 reporter.report_down([node.id[:MAX_ID_LENGTH] for node in down[:MAX_DOWN_NODES]])
             poll_seconds = time.monotonic() - began
 
-    task = asyncio.create_task(watch())
-    try:
+    async with in_background(watch()):
         yield
-    finally:
-        task.cancel()
-        await asyncio.gather(task, return_exceptions=True)
 
 
 @contextlib.asynccontextmanager

@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import Warr
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.units import truncate_list
 
-from .observing import Observer
+from .observing import Observer, in_background
 
 if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator
@@ -53,12 +53,8 @@ async def watching(cluster: Cluster, reporter: Reporter, *, adds_nodes: bool = F
                 role = hollow_nodes.WITHDRAWN
             await asyncio.sleep(POLL_INTERVAL)
 
-    task = asyncio.create_task(watch())
-    try:
+    async with in_background(watch()):
         yield
-    finally:
-        task.cancel()
-        await asyncio.gather(task, return_exceptions=True)
 
 
 async def note(cluster: Cluster, reporter: Reporter) -> None:
