@@ -20,6 +20,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import ports, process_table
 from ansible_collections.warren.load.plugins.module_utils.ownership import lock
+from ansible_collections.warren.load.tests.support.objectives import IMPOSSIBLE
 
 from .conftest import Sandbox, new_sandbox
 
@@ -34,18 +35,6 @@ FEW: dict[str, Any] = {
 }
 PASSWORD = "ieNgu3Aihoo"
 WITHOUT = "Simulated managers have no profiles"
-IMPOSSIBLE = """
-- id: impossible
-  label: Impossible
-  sentence: No service is created.
-  source: this test
-  statistic: count
-  path: create.created
-  unit: services
-  direction: equal
-  limits: {target: 0}
-  timed: false
-"""
 
 
 @pytest.fixture(scope="module")

@@ -10,23 +10,12 @@ import re
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.warren.load.tests.support.objectives import IMPOSSIBLE
 from ansible_collections.warren.load.tests.support.ssh_hosts import PASSWORD, SUDOERS, USER, Login, SshHosts, made
 
 OBJECTIVES = Path(__file__).with_name("counts.yml").read_text()
 # Workers of Warren never turn to a new leader, and that is not what is looked at here.
 ELECTION_ONLY = "".join(f"- {{id: {name}, disabled: true}}\n" for name in ("replicas-missing", "containers-stable"))
-IMPOSSIBLE = """
-- id: impossible
-  label: Impossible
-  sentence: No service is created.
-  source: this test
-  statistic: count
-  path: create.created
-  unit: services
-  direction: equal
-  limits: {target: 0}
-  timed: false
-"""
 # Each host wants something else of who logs in.
 LOGINS = {
     "manager-1": Login(umask="077"),

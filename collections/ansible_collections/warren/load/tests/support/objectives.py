@@ -16,3 +16,18 @@ FILE = Path(__file__).parents[2] / "roles/load/files/objectives.yml"
 def built_in_objectives():
     """Return a copy that the caller may change."""
     return copy.deepcopy(read_yaml(FILE))
+
+
+# An objectives file that every run with a service misses.
+IMPOSSIBLE = """
+- id: impossible
+  label: Impossible
+  sentence: No service is created.
+  source: this test
+  statistic: count
+  path: create.created
+  unit: services
+  direction: equal
+  limits: {target: 0}
+  timed: false
+"""
