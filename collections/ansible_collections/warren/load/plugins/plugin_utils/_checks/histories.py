@@ -105,8 +105,11 @@ def _history(
     entries = sorted((entry for entry in entries if entry["at"] <= example.until), key=lambda entry: entry["at"])
     if not entries:
         return None
+    said = list(_worker_errors(nodes, measurements)) if nodes - {""} else []
     if service and example.counted:
         entries.append(_count(service, example.until, replay))
+    if example.counted and (not nodes - {""} or _lacks_records(entries[-1])):
+        said += _manager_errors(measurements)
     if example.found is not None:
         entries.append({"at": None, "kind": "audit", "found": example.found})
     omitted = max(0, len(entries) - MAX_ENTRIES)
@@ -119,9 +122,7 @@ def _history(
         "kind": ("canary" if service.is_canary else "service") if service else "node",
         "entries": entries,
         "omitted": omitted,
-        "said": list(_worker_errors(nodes, measurements) if nodes - {""} else _manager_errors(example, measurements))[
-            :2
-        ],
+        "said": said[:2],
     }
 
 
@@ -173,9 +174,14 @@ def _count(service: Service, moment: float, replay: Replay) -> Entry:
     }
 
 
-def _manager_errors(example: examples.Example, measurements: Measurements) -> Iterator[Entry]:
-    """Yield what the managers logged, if the example lacks containers that no worker was ever given."""
-    for row in rows_at(measurements, "resources.managers") if example.counted else ():
+def _lacks_records(entry: Entry) -> bool:
+    """Return whether a count shows that the scheduler has not created all containers."""
+    return entry["kind"] == "count" and sum(row["count"] for row in entry["records"]) < entry["wanted"]
+
+
+def _manager_errors(measurements: Measurements) -> Iterator[Entry]:
+    """Yield what the managers logged, which may explain containers that no worker was ever given."""
+    for row in rows_at(measurements, "resources.managers"):
         if text := text_at(row, "log.first_error"):
             yield {"worker": row["name"], "text": text, "count": None}
 

@@ -24,6 +24,7 @@ if t.TYPE_CHECKING:
 MAX_BRIEF = 10  # entries outside of the page
 MIN_ROUTINE = 3  # of those, if there are as many
 MIN_CONTEXT = 2  # lines from before the trouble began
+MAX_GROUPS = 3  # of records in a count
 ID_CHARS = 8
 _FAULTS = {
     "kill": ("we killed {}", ""),
@@ -159,16 +160,30 @@ def _runtime(entry: Entry) -> str:
     return f"{source} reports that {_containers(entry)} {_RUNTIME_EVENTS[entry['event']]}{code}"
 
 
-def _count(entry: Entry) -> str:
-    def place(row: Entry) -> str:
-        if not row["node"]:
-            return "without a node"
-        return f"on {row['node']}" + (
-            "" if row["status"] in ("ready", None) else f", which is {row['status'] or 'gone'}"
-        )
+def _record_groups(rows: Sequence[Entry]) -> list[str]:
+    """Describe the records by node. If there are too many for that, those on ready nodes are summed up by state."""
+    groups: dict[object, list[Entry]] = {}
+    for index, row in enumerate(rows):
+        is_summed = len(rows) > MAX_GROUPS and row["node"] and row["status"] in ("ready", None)
+        groups.setdefault(row["actual"] if is_summed else index, []).append(row)
+    return [
+        f"{sum(row['count'] for row in group)} {group[0]['actual'] or 'without a state'} {_place(group)}"
+        for group in groups.values()
+    ]
 
-    groups = [f"{row['count']} {row['actual'] or 'without a state'} {place(row)}" for row in entry["records"]]
-    listed = truncate_list(groups, 3, ", and ") or "none with the desired state running"
+
+def _place(rows: Sequence[Entry]) -> str:
+    node, status = rows[0]["node"], rows[0]["status"]
+    if len(rows) > 1:
+        return f"on {len(rows)} nodes"
+    if not node:
+        return "without a node"
+    return f"on {node}" if status in ("ready", None) else f"on {node}, which is {status or 'gone'}"
+
+
+def _count(entry: Entry) -> str:
+    groups = _record_groups(entry["records"])
+    listed = truncate_list(groups, MAX_GROUPS, ", and ") or "none with the desired state running"
     nodes = f" (ready nodes: {entry['ready']} of {entry['nodes']})" if entry["nodes"] else ""
     return f"the service needs {pluralize(entry['wanted'], 'container')}; Warren lists {listed}{nodes}"
 

@@ -172,3 +172,26 @@ def test_time_without_a_record_counts_only_while_warren_could_have_made_one(virt
     poll(unplaced)
     virtual_clock.sleep(30)
     assert unplaced.seconds == seconds
+
+
+@pytest.mark.parametrize(("wanted_less", "is_quoted"), [(1, True), (0, False)], ids=["not created", "not started"])
+def test_the_manager_s_error_goes_with_containers_that_it_did_not_create(run_steps, tmp_path, wanted_less, is_quoted):
+    class Stuck(Warren):
+        def schedule(self, _looks):
+            for service in self.services.values():
+                if len(self.active(service)) < service.replicas - wanted_less:
+                    container = self.add_container(service)
+                    container.image, container.actual_state = service.image, "pending"
+
+    run_steps(Stuck(), {"await_2": (await_containers, await_containers.Options(RUN_ID))})
+    resources = {"managers": [{"name": "manager-1", "log": {"first_error": "Failed to schedule service"}}]}
+    found = history_of("containers-running", tmp_path, {"resources": resources})
+    assert any("Failed to schedule service" in text for text in texts(found.whole)) == is_quoted
+
+
+def test_a_count_sums_up_many_ready_nodes_and_names_the_others():
+    records = [{"node": f"worker-{number}", "status": "ready", "actual": "running", "count": 1} for number in range(24)]
+    records.append({"node": "worker-x", "status": "down", "actual": "running", "count": 1})
+    count = {"at": 1.0, "earlier": False, "kind": "count", "wanted": 99, "records": records, "ready": 99, "nodes": 100}
+    history = {"subject": "web", "kind": "service", "entries": [count], "omitted": 0, "said": []}
+    assert "lists 24 running on 24 nodes, and 1 running on worker-x, which is down (" in story(history).whole[0][1]
