@@ -20,11 +20,12 @@ github.com/spf13/cobra.(*Command).execute(0x1b569e0, {0x28212893c000, 0x4, 0x4})
 """
 KNOWN = FOLLOWS + STEPS + HEADING + PANIC
 OTHER = KNOWN.replace("main.init", "example.org/manager.(*Manager).warm(...)\n\t/src/manager.go:12\nmain.init")
+NO_TOKEN = "failed to generate worker token for embedded worker: not the leader"
 FRAME = "manager.(*Manager).warm (manager.go:12)"
 CRASH = {"node": "manager-1", "code": 2, "stack": ["panic: nil", FRAME], "last_lines": [], "known": False}
 
 
-def crashing(counter, times, log):
+def crashing(counter, times, log, code=2):
     """Return the start of a command that prints ``log`` and exits so many times, and then runs its arguments."""
-    script = f'echo >>"$0"; [ "$(wc -l <"$0")" -gt {times} ] || {{ printf %s "$1"; exit 2; }}; shift; exec "$@"'
+    script = f'echo >>"$0"; [ "$(wc -l <"$0")" -gt {times} ] || {{ printf %s "$1"; exit {code}; }}; shift; exec "$@"'
     return ["sh", "-c", script, str(counter), log]

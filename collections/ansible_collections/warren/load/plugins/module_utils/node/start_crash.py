@@ -27,6 +27,8 @@ _NIL_TOKEN = re.compile(
 )
 _FOLLOWS, _LEADS = "entering follower state", "entering leader state"  # the Raft library's words, not Warren's
 _ABOUT_TOKENS = re.compile(r"token|credential|join", re.IGNORECASE)
+_EXIT_ERROR = re.compile(r"^Error: .*", re.MULTILINE)
+_NOT_THE_LEADER = re.compile(r"not (the )?leader", re.IGNORECASE)
 _OTHER_STEP = ("\u2713 ", "  - ", "Warning: ")  # how v1.6.0 begins its reports of the earlier steps
 
 
@@ -79,3 +81,12 @@ def is_known_panic(log: str) -> bool:
         return False
     last_line = before_panic.rstrip().rpartition("\n")[2]
     return bool(_ABOUT_TOKENS.search(last_line)) or (_FOLLOWS in log and not last_line.startswith(_OTHER_STEP))
+
+
+def is_known_exit(log: str) -> bool:
+    """Return whether `cluster init` exited because it asked for a join token before it was the leader.
+
+    This is the form that `start-panic` takes on a hybrid node, which checks that error for its own worker's token.
+    """
+    errors = _EXIT_ERROR.findall(_LOGGED.sub("", log))
+    return bool(errors and _ABOUT_TOKENS.search(errors[-1]) and _NOT_THE_LEADER.search(errors[-1]))

@@ -296,7 +296,8 @@ def _exit_error(program: Program, message: str, code: int | None) -> Supervision
     crash, log = _crash(program.name, program.log_file, code), _log_end(program.log_file, CRASH_BYTES)
     if code is not None and (crash["stack"] or code < 0 or not _PORT_TAKEN.search(log)):
         has_token = program.ready_pattern and re.search(program.ready_pattern, log)
-        crash["known"] = "init" in program.argv and not has_token and start_crash.is_known_panic(log)
+        is_known = start_crash.is_known_exit(log) if code == 1 else start_crash.is_known_panic(log)
+        crash["known"] = "init" in program.argv and not has_token and is_known
         error.crash = crash
     return error
 

@@ -180,6 +180,12 @@ def test_only_the_known_panic_is_retried(
     assert (bool(result.get("_crash")), (tmp_path / "node/pid.json").exists()) == (not runs, runs)
 
 
+def test_a_hybrid_node_that_got_no_token_is_retried(run: Run, tmp_path: Path) -> None:
+    exiting = panics.crashing(tmp_path / "starts", 1, f"Error: {panics.NO_TOKEN}\n", code=1)
+    result = run(argv=[*exiting, sys.executable, "-c", CODE, "init"], _panic_retries=2)
+    assert (result["_starts"], result["running"]) == ({"attempts": 2, "known_panics": 1}, True)
+
+
 def test_a_port_in_use_is_no_crash(run: Run) -> None:
     assert run(argv=["echo", "Error: bind: address already in use"], ready_pattern="never")["_crash"] is None
 

@@ -14,6 +14,7 @@ from ansible_collections.warren.load.tests.support.panics import (
     HEADING,
     KNOWN,
     LEADS,
+    NO_TOKEN,
     OTHER,
     PANIC,
     STEPS,
@@ -47,3 +48,18 @@ def test_only_the_missing_token_is_the_known_panic(name):
 def test_a_stack_is_that_of_the_first_goroutine():
     stack = start_crash.stack(OTHER + "\ngoroutine 2 [select]:\nmain.idle()\n\t/src/idle.go:1\n")
     assert stack[1:] == [FRAME, "main.init.func1 (main.go:319)", "cobra.(*Command).execute (command.go:1015)"]
+
+
+@pytest.mark.parametrize(
+    ("error", "is_known"),
+    [
+        (NO_TOKEN, True),
+        ("cannot create the join token: node is not leader", True),
+        ("failed to generate worker token for embedded worker: invalid role", False),
+        ("failed to register hybrid mode: not the leader", False),
+        ("failed to start embedded worker: failed to request certificate: invalid token", False),
+    ],
+)
+def test_a_hybrid_node_s_exit_is_known_only_if_it_was_refused_a_token_as_a_follower(error, is_known):
+    log = f"{FOLLOWS}{STEPS}Error: {error}\nUsage:\n  warren cluster init [flags]\n\n{LEADS}Error: {error}\n"
+    assert start_crash.is_known_exit(log) == is_known
