@@ -107,6 +107,13 @@
           run_once: true
           when: bring_up_cluster.sandbox and bring_up_cluster.binary == ''
 
+        - name: Prepare the containerd of a hybrid node
+          ansible.builtin.include_role:
+            name: warren.load.load
+            tasks_from: run/prepare_hybrid_host
+            rolespec_validate: false
+          when: bring_up_cluster['_hybrid']
+
         - name: Run the manager
           ansible.builtin.import_role:
             name: warren.load.manager

@@ -28,7 +28,8 @@ ELF_FREEBSD = b"\x09"
 TIMEOUT = 20.0  # timeout in seconds for the program's --help and --version
 # From v1.4 on, Warren exits if it cannot create this socket. The path is not configurable.
 SOCKET = "/var/run/warren.sock"
-FLAGS = ("--manager-only", "--external-containerd")
+MANAGER_ONLY = "--manager-only"
+FLAGS = (MANAGER_ONLY, "--external-containerd")
 INSTALLED_NAME = re.compile(r"warren-[0-9a-f]{12}")
 KEPT_BUILDS = 2  # besides those that run; ab.yml alternates between two
 LIST_RPCS = {"containers": b"WarrenAPI/ListContainers", "tasks": b"WarrenAPI/ListTasks"}
@@ -170,6 +171,11 @@ def detect_dialect(path: str) -> str:
 def serves_rpc(path: str, method: str) -> bool:
     """Return whether a Warren binary has the full name of an RPC, which gRPC's generated code contains."""
     return _contains(path, f"/{method}".encode())
+
+
+def has_flag(path: str, flag: str) -> bool:
+    """Return whether a Warren binary has the name of a flag, which it stores without the dashes."""
+    return _contains(path, flag.removeprefix("--").encode())
 
 
 def _contains(path: str, text: bytes) -> bool:

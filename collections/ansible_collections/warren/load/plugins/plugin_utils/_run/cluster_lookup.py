@@ -186,6 +186,7 @@ def derive(
         root=state_folder.is_root(),
         is_base=bool(variables.get("_load_is_base")),
         cuts_power=cuts_power,
+        hybrid=bool(variables.get("_load_hybrid")),
         plans_load="services" in USED.get(templar.template(variables.get("settings_playbook", "")), ALL),
         folder=caller_folder(),
         running=running_nodes,

@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, rows_at, texts_at
 
-from . import start_blame
+from . import container_trial, start_blame
 from .run import Run
 from .stage_host import Host, StageError
 from .state import Result
@@ -45,6 +45,8 @@ def record_failure(run: Run, host: Host) -> None:
     """Record the crash, if any, behind the failure that a rescue section caught while nodes were started."""
     result = run.variables.get("ansible_failed_result") or {}
     token_request = run.variables.get("manager_token") or {}  # its own task never fails, to hide the token
+    if run.settings["_hybrid"]:
+        container_trial.record_failed_start(run, str(result.get("msg") or "its containerd was not prepared"))
     start_blame.record(
         run, token_request if "_symptom" in token_request else result, is_worker=run.host in run.state.missing_workers
     )

@@ -100,7 +100,7 @@ class Run:
     def looks_for_nodes(self) -> bool:
         """Whether the hosts may run other nodes than the inventory says. With an endpoint, ``listed`` decides."""
         settings = self._given_settings
-        return not (settings["_embedded"] or settings["simulated"] or settings["endpoint"])
+        return settings["_hybrid"] or not (settings["_embedded"] or settings["simulated"] or settings["endpoint"])
 
     @property
     def read_only_hosts(self) -> list[str]:

@@ -29,7 +29,8 @@ def to_add(run: Run) -> list[dict[str, object]]:
     """Return the hosts to add to the inventory: those that run, or that this playbook will create."""
     settings, playbook = cluster_lookup.derive(*run.variables.context), run.variables.get("settings_playbook", "")
     network = settings["_network"]
-    if not network["workers"] or network["in_inventory"] or playbook in SERIES:
+    runs_containers = network["workers"] or settings["_hybrid"]
+    if not runs_containers or network["in_inventory"] or playbook in SERIES:
         return []
     if playbook in STARTING_PLAYBOOKS:
         return [] if any(sandbox_network.machine_errors()) else sandbox_network.inventory_hosts(settings)

@@ -166,7 +166,7 @@ def _can_be_the_build(run: Run, failure: FailedStart) -> bool:
     if failure["node"] and not is_warren and not any(map(from_message, failure["log"][-LOG_LINES:])):
         return False  # a hollow worker that quotes no reply of Warren's has failed by itself
     if observed["kind"] == symptoms.NO_WORKERS:
-        return bool(run.settings["hollow_workers"] or run.settings["worker_hosts"])
+        return bool(run.settings["hollow_workers"] or run.settings["worker_hosts"] or run.settings["_hybrid"])
     if failure["is_worker"] and any("containerd" in line for line in errors):
         trial = run.state.container_trials.get(failure["node"])
         return trial is not None and trial["error"] is None

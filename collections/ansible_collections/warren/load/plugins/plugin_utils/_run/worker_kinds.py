@@ -27,9 +27,8 @@ def count_workers(settings: Settings, ready: Sequence[str] | None) -> WorkerCoun
     """Count the ``ready`` workers of each kind. If the cluster has not been asked, count those of the settings."""
     hollow_hosts = settings["hollow_hosts"]
     if ready is None:
-        return WorkerCounts(
-            len(settings["worker_hosts"]) - len(hollow_hosts), len(hollow_hosts) + settings["hollow_workers"]
-        )
+        real_count = len(settings["worker_hosts"]) - len(hollow_hosts) + settings["_hybrid"]
+        return WorkerCounts(real_count, len(hollow_hosts) + settings["hollow_workers"])
     # In the sandbox, the prefix is also that of Warren's default node id.
     prefix = settings["hollow_prefix"] if settings["hollow_workers"] or not settings["sandbox"] else ""
     hollow_count = sum(name in hollow_hosts or is_numbered(name, prefix) for name in ready)

@@ -23,8 +23,13 @@ from ansible_collections.warren.load.plugins.module_utils.files import locked
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.module_utils.node.programs import (
     ANY,
+    MANAGER_ONLY,
+    ProgramError,
     binary_architecture,
     detect_dialect,
+    detect_features,
+    has_flag,
+    local_architecture,
     serves_rpc,
     sha256,
 )
@@ -105,6 +110,15 @@ def has_rpc(source: str, digests: object, folder: Path, method: str) -> bool:
     """Return whether a binary serves ``method``, an RPC of the dialect "containers". True if that is not known yet."""
     if local_copy := _readable_copy(source, digests, folder):
         return serves_rpc(str(local_copy[0]), method)
+    return dialect_of(source) != "tasks"
+
+
+def has_hybrid_mode(source: str, digests: object, folder: Path) -> bool:
+    """Return whether a binary has the flag that turns its hybrid mode off. True if that is not known yet."""
+    if local_copy := _readable_copy(source, digests, folder):
+        return has_flag(str(local_copy[0]), MANAGER_ONLY)
+    with contextlib.suppress(ProgramError, OSError):  # a script shows its flags only in its help
+        return MANAGER_ONLY in detect_features(str(_local_path(source, local_architecture())))["flags"]
     return dialect_of(source) != "tasks"
 
 

@@ -12,7 +12,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives import caus
 from ansible_collections.warren.load.plugins.plugin_utils.results.failed_starts import leading_objective
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import list_at, text_at, tree_at
 
-from .parts import LOAD, SERVICES, WORKER
+from .parts import HYBRID, LOAD, SERVICES, WORKER
 from .rows import CHECKS, GUIDE, OTHERS, Check, check_of_defect
 
 if t.TYPE_CHECKING:
@@ -24,6 +24,7 @@ if t.TYPE_CHECKING:
     from .part_results import PartResult
 
 _BY_ID = {check.id: check for check in (*GUIDE, *CHECKS)}
+_BASIC_PARTS = (LOAD, SERVICES)
 
 
 class Failure(t.NamedTuple):
@@ -70,7 +71,8 @@ def _is_crash_or_defect(failure: Failure) -> bool:
 
 def _stands_alone(failure: Failure) -> bool:
     """A target that was measured and missed is red whatever its cause, and so is a defect that is listed as fixed."""
-    return failure.check in GUIDE or "defect" in failure.miss
+    is_row_of_defect = "defect" in failure.miss and failure.check is check_of_defect(failure.miss["defect"])
+    return failure.check in GUIDE or is_row_of_defect
 
 
 def _is_of_another_step(failure: Failure, root: Failure) -> bool:
@@ -79,9 +81,16 @@ def _is_of_another_step(failure: Failure, root: Failure) -> bool:
     return both_have_steps and failure.part is root.part and failure.check is not root.check
 
 
+def _builds_on(part: str) -> tuple[str, ...]:
+    """Return the parts that need only some of what this one needs."""
+    if part in _BASIC_PARTS:
+        return ()
+    return (*_BASIC_PARTS, WORKER) if part == HYBRID else _BASIC_PARTS
+
+
 def _recurs_as(original: Failure, later: Failure, found: Sequence[Failure]) -> bool:
-    """Return whether a later part only repeats a problem that needs neither a fault nor the build's worker."""
-    if original.part.name not in (LOAD, SERVICES) or later.part.name in (LOAD, SERVICES) or _stands_alone(later):
+    """Return whether a later part only repeats a problem that a simpler part has shown."""
+    if original.part.name not in _builds_on(later.part.name) or _stands_alone(later):
         return False
     misses = [failure.miss for failure in found if failure.problem is original.problem]
     changed = list_at(original.part.measurements, "invariants.changed_services")
@@ -100,6 +109,8 @@ def _has_known_cause(failure: Failure) -> bool:
 
 
 def _check_failed_by(result: PartResult, miss: Judgement) -> Check:
+    if result.name == HYBRID:
+        return _BY_ID[HYBRID]
     if "defect" in miss:
         return check_of_defect(miss["defect"])
     part = _part_that_showed(result, miss)
@@ -114,6 +125,5 @@ def _part_that_showed(part: PartResult, miss: Judgement) -> str:
     if WORKER in part.names and (starts_failed or causes.has_trait(miss, "of-worker")):
         return WORKER
     # Without its containers a part injects no fault, so its misses are those of a load test.
-    phases = part.run.document["run"]["phases"] if part.run else []
-    gave_up = next((phase["skipped_for"] for phase in phases if "skipped_for" in phase), None)
+    gave_up = next((phase["skipped_for"] for phase in part.phases if "skipped_for" in phase), None)
     return SERVICES if gave_up == "await" and part.name not in (LOAD, WORKER) else part.name

@@ -82,7 +82,7 @@ def outcome_text(part: PartResult) -> str:
     """Return a part's verdict, with the known defects that it saw."""
     if part.host_error:
         return NOT_TESTED
-    defects = part.run.defects if part.run else []
+    defects = part.defects
     return f"{part.verdict}, with {pluralize(len(defects), 'known defect')}" if defects and part.green else part.verdict
 
 

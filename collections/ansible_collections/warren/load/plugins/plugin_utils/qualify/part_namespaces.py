@@ -16,11 +16,12 @@ import tempfile
 import typing as t
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.module_utils.node import host, state_folder
+from ansible_collections.warren.load.plugins.module_utils.node import host, netns_hosts, state_folder
 from ansible_collections.warren.load.plugins.module_utils.paired import namespaces
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.series import launch
+from ansible_collections.warren.load.plugins.plugin_utils.settings import sandbox_network
 
 from . import parts
 
@@ -28,7 +29,7 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils.series.children import Children
     from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
-MIN_FREE_MB = 2000  # for five playbooks with their clusters
+MIN_FREE_MB = 2000  # for six playbooks with their clusters
 
 
 def obstacle(cluster: Settings, children: Children) -> str:
@@ -67,10 +68,13 @@ def isolation(cluster: Settings, series_folder: Path, part: str) -> launch.Isola
 
 def remove_folders(cluster: Settings, series_folder: Path) -> None:
     """Remove the state folders of the parts whose supervisors were killed. Raises ResultsError."""
+    hybrid_folder = str(_folder(cluster, series_folder, parts.HYBRID))
     try:
+        if os.path.isdir(hybrid_folder):  # its host's files and control groups lie elsewhere
+            netns_hosts.down(cluster["_network"]["directory"], sandbox_network.name_for(hybrid_folder), hybrid_folder)
         for part in parts.NAMES:
             state_folder.remove(str(_folder(cluster, series_folder, part)))
-    except (state_folder.StateFolderError, OSError) as error:
+    except (netns_hosts.NetnsError, state_folder.StateFolderError, OSError) as error:
         raise ResultsError(f"The state of an interrupted part cannot be removed: {error}") from error
 
 

@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common import command
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import texts_at
 from ansible_collections.warren.load.plugins.plugin_utils.settings.follow_up import RISKY, setting_of
 
-from .parts import SERVICES, WORKER
+from .parts import HYBRID, SERVICES, WORKER
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -22,6 +22,12 @@ if t.TYPE_CHECKING:
 
     from .failures import Failure
     from .part_results import PartResult
+
+# For a part that fails alone: the part that differs least from it, and how.
+_CONTROLS = {
+    WORKER: (SERVICES, "the same build's managers and hollow workers"),
+    HYBRID: (WORKER, "the same build as a separate manager and worker"),
+}
 
 
 def of_part(problem: Problem, part: str) -> Problem:
@@ -41,15 +47,15 @@ def merged(parts: Sequence[PartResult], failures: Sequence[Failure] = ()) -> Ite
             is_repeat = origins and all(origin.part is not part for origin in origins)
             key = _cause(origins[0].problem, origins[0].part) if is_repeat else _cause(problem, part)
             by_cause.setdefault(key, []).append((problem, part.name))
+    green_parts = {part.name for part in parts if part.green}
     for (problem, name), *others in by_cause.values():
         if others:
             names = all_of(list(dict.fromkeys(other_name for _problem, other_name in others)))
             also = f"The {'parts' if others[1:] else 'part'} {names} failed in the same way."
             yield of_part(dataclasses.replace(problem, effects=[*problem.effects, also]), name)
-        elif (
-            name == WORKER and problem.verdict == "fail" and any(part.name == SERVICES and part.green for part in parts)
-        ):
-            also = f"The part {SERVICES} passed with the same build's managers and hollow workers."
+        elif name in _CONTROLS and problem.verdict == "fail" and _CONTROLS[name][0] in green_parts:
+            control, difference = _CONTROLS[name]
+            also = f"The part {control} passed with {difference}."
             yield of_part(dataclasses.replace(problem, effects=[*problem.effects, also]), name)
         else:
             yield of_part(problem, name)

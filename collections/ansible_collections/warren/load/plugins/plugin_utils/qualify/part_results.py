@@ -22,7 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, load
 
 from .excuses import Excused, excuse
-from .parts import SERVICES, WORKER
+from .parts import HYBRID, SERVICES, WITH_CONTAINERS, WORKER
 from .rows import LEAKS
 
 if t.TYPE_CHECKING:
@@ -30,7 +30,7 @@ if t.TYPE_CHECKING:
     from pathlib import Path
 
     from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement, RunVerdict
-    from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
+    from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, PhaseRow, Results
     from ansible_collections.warren.load.plugins.plugin_utils.series.record import Attempt, Series
 
 
@@ -56,10 +56,18 @@ class PartResult:
         return self.run.document["measurements"] if self.run else {}
 
     @property
+    def phases(self) -> list[PhaseRow]:
+        return self.run.document["run"]["phases"] if self.run else []
+
+    @property
+    def defects(self) -> Sequence[str]:
+        """The known defects that it adds to the scorecard. Those of the hybrid node belong to other rows."""
+        return self.run.defects if self.run and self.name != HYBRID else ()
+
+    @property
     def never_came_up(self) -> bool:
         """Whether the part ended before its load, because of its cluster."""
-        phases = self.run.document["run"]["phases"] if self.run else []
-        failed = any((phase["name"], phase["status"]) == ("bring-up", "failed") for phase in phases)
+        failed = any((phase["name"], phase["status"]) == ("bring-up", "failed") for phase in self.phases)
         return "start" in self.measurements or (failed and "create" not in self.measurements)
 
     @property
@@ -74,8 +82,8 @@ class PartResult:
 
     @property
     def host_error(self) -> str | None:
-        """What the machine is known to lack for the containers of the part `worker`, or None."""
-        if self.name != WORKER or self.run is None or self.verdict not in ("error", "invalid"):
+        """What the machine is known to lack for the real containers of a part, or None."""
+        if self.name not in WITH_CONTAINERS or self.run is None or self.verdict not in ("error", "invalid"):
             return None
         bed_failure = tree_at(self.run.document, "audit.test_bed")
         if bed_failure:
@@ -111,7 +119,7 @@ def read_part(series: Series, attempt: Attempt) -> PartResult:
 
 def no_cluster_came_up(parts: Sequence[PartResult]) -> bool:
     """Return whether further parts would only fail to start too. A failed worker says nothing about hollow ones."""
-    return bool(parts) and all(part.never_came_up and part.name != WORKER for part in parts)
+    return bool(parts) and all(part.never_came_up and part.name not in WITH_CONTAINERS for part in parts)
 
 
 def _judge_leaks(document: Results) -> None:

@@ -43,12 +43,14 @@ if t.TYPE_CHECKING:
 LOAD = "load"
 SERVICES = "services"
 WORKER = "worker"
+HYBRID = "hybrid"
 WORKER_LOSS = "worker-loss"
 LEADER_LOSS = "leader-loss"
 OUTAGE = "outage"
 RESTART = "restart"
 POWER_CUT = "power-cut"
-NAMES = (LOAD, SERVICES, WORKER, WORKER_LOSS, LEADER_LOSS, OUTAGE, RESTART, POWER_CUT)
+NAMES = (LOAD, SERVICES, WORKER, HYBRID, WORKER_LOSS, LEADER_LOSS, OUTAGE, RESTART, POWER_CUT)
+WITH_CONTAINERS = (WORKER, HYBRID)  # the parts that run real containers in the sandbox
 FILES = Path(COLLECTION, "roles/load/files")
 KINDS = str(FILES / "qualify/kinds/small.yml")
 SMALL_LOAD: dict[str, object] = {"scale": "small", "services": 10, "replicas": 3, "services_file": KINDS}
@@ -64,9 +66,10 @@ WORKER_LOAD: dict[str, object] = {
 NOT_FOR_THE_WORKER = ("services_file", "image", "image_archive", "image_pull", "repairs", "clock_factor")
 SANDBOX_WORKERS = 2
 SPREAD_WORKERS = 10  # with fewer, a scheduler that uses only some of them can look even
+GLOBAL_WORKERS = 100  # a global service that gains one node per scheduler cycle misses its deadline on so many
 QUORUM_MANAGERS = 3
 SET_UP_SECONDS = (15.0, 50.0)  # to start a cluster, write the reports and remove it
-MAX_AT_ONCE = 5  # parts side by side. They mostly wait for Warren's timers, so two CPUs are enough
+MAX_AT_ONCE = 6  # parts side by side. They mostly wait for Warren's timers, so two CPUs are enough
 # The parts that get the machine to themselves: the load is timed, an election is sensitive to a busy CPU, and the
 # writes before the restart use all of it.
 ALONE = (LOAD, LEADER_LOSS, RESTART)
@@ -162,9 +165,12 @@ class Planner:
         cluster = self._cluster
         one_manager, replicated = self._small_load | {"managers": 1}, self._small_load | {"managers": self._managers}
         load: dict[str, object] = {"scenario_file": LOAD}
-        if known.PLACEMENT.id in cluster["fixed"] and cluster["hollow_workers"] and not self._has_real_workers:
+        has_fleet = cluster["hollow_workers"] and not self._has_real_workers
+        if known.PLACEMENT.id in cluster["fixed"] and has_fleet:
             load["workers"] = max(SPREAD_WORKERS, cluster["hollow_workers"])
         services = one_manager if cluster["simulated"] else replicated  # simulated managers that can update cannot join
+        if has_fleet:
+            services = services | {"workers": GLOBAL_WORKERS}
         if UPDATE in obstacles:
             services = services | {"scenario_file": _scenario_file("services-without-update")}
         cuts = {"scenario_file": _scenario_file("power-cut-twice")} if _can_restart(cluster) else {}
@@ -172,6 +178,7 @@ class Planner:
             LOAD: load,
             SERVICES: services,
             **({} if self._has_real_workers else {WORKER: self._worker_load}),
+            HYBRID: self._worker_load | {"workers": 0},
             WORKER_LOSS: replicated,
             LEADER_LOSS: replicated,
             OUTAGE: one_manager,
@@ -183,7 +190,7 @@ class Planner:
         if not self._has_real_workers and self._managers > 1:
             common["repairs"] = ",".join(dict.fromkeys([*cluster["repairs"], known.FAILOVER.id]))
         return {
-            name: (common if name != WORKER else self._common_overrides)
+            name: (self._common_overrides if name in WITH_CONTAINERS else common)
             | {"scenario_file": _scenario_file(name)}
             | overrides
             for name, overrides in settings.items()
@@ -201,6 +208,7 @@ class Planner:
         yield UPDATE, "" if can_update else f"the API has no {UPDATE}"
         if not self._has_real_workers and (reason := self._why_no_real_worker()):
             yield WORKER, reason
+        yield HYBRID, self._why_no_hybrid_node()
         if not cluster["_embedded"] and len(cluster["worker_hosts"]) < 2:
             yield WORKER_LOSS, "it needs two worker hosts"
         if self._managers < QUORUM_MANAGERS:
@@ -227,6 +235,17 @@ class Planner:
             return f"a setting rules out real workers ({errors[0].rstrip('.')})"
         return None
 
+    def _why_no_hybrid_node(self) -> str:
+        cluster = self._cluster
+        if not (cluster["_embedded"] and cluster["local"]):
+            return "it needs the sandbox"
+        if reason := self._why_no_real_worker():
+            return reason
+        has_mode = program_sources.has_hybrid_mode(
+            cluster["binary"], cluster["binary_sha256"], Path(cluster["programs_dir"])
+        )
+        return "" if has_mode else "the build has no hybrid mode"
+
     def _why_too_few_managers(self) -> str:
         if self._public.given("managers") is not None:
             return f"{PREFIX}managers is {self._managers}"
@@ -237,6 +256,8 @@ class Planner:
 
     def _part(self, name: str, settings: Mapping[str, object], obstacles: Mapping[str, str]) -> Part:
         variables = self._variables_for(settings) | {"_load_scorecard": name in (LOAD, SERVICES)}
+        if name == HYBRID:
+            variables["_load_hybrid"] = True
         role_vars = {"load_scenario": "", "load_built_in_objectives": str(FILES / "objectives.yml")}
         run = Run(Variables({**self._variables, **variables, **role_vars}, self._templar, self._loader))
         if errors := run.settings["errors"]:
@@ -299,6 +320,7 @@ def _describe(name: str, settings: Settings, obstacles: Mapping[str, str]) -> st
         LOAD: f"the guide's test, with {settings['services']} services",
         SERVICES: all_of(steps),
         WORKER: "runs containers on the build's own worker",
+        HYBRID: "runs containers on one hybrid node",
         WORKER_LOSS: "kills a worker",
         LEADER_LOSS: f"kills the leader of {len(settings['manager_hosts'])} managers",
         OUTAGE: "cuts the only manager off",
@@ -308,9 +330,11 @@ def _describe(name: str, settings: Settings, obstacles: Mapping[str, str]) -> st
 
 
 def as_begun(plan: Qualification, names: Sequence[str]) -> Qualification:
-    """Return the plan for resuming a series of these parts. One of an earlier release lacks the part `worker`."""
-    is_new = WORKER not in names and plan.only != WORKER and any(part.name == WORKER for part in plan.parts)
-    return plan.without(WORKER, "the scorecard was begun without it") if is_new else plan
+    """Return the plan for resuming a series of these parts. One of an earlier release lacks the newer parts."""
+    for name in [part.name for part in plan.parts]:
+        if name in WITH_CONTAINERS and name not in (*names, plan.only):
+            plan = plan.without(name, "the scorecard was begun without it")
+    return plan
 
 
 def can_overlap(pending: Sequence[str]) -> list[str]:

@@ -31,7 +31,7 @@ if t.TYPE_CHECKING:
     Runs = Sequence[Measurements]
 
 
-def _total(runs: Runs, *paths: str) -> int:
+def total(runs: Runs, *paths: str) -> int:
     return sum(count_at(run, path) or 0 for run in runs for path in paths)
 
 
@@ -47,25 +47,25 @@ def clusters(runs: Runs) -> str:
 
 
 def replies(runs: Runs) -> str:
-    return f"{_total(runs, 'replies.checked')} checked, {_total(runs, 'replies.wrong')} wrong"
+    return f"{total(runs, 'replies.checked')} checked, {total(runs, 'replies.wrong')} wrong"
 
 
 def races(runs: Runs) -> str:
-    pairs = _total(runs, "defect_signs.races.updates", "defect_signs.races.deletes")
-    return f"{_total(runs, 'defect_signs.races.lost')} of {pluralize(pairs, 'pair')} lost a write"
+    pairs = total(runs, "defect_signs.races.updates", "defect_signs.races.deletes")
+    return f"{total(runs, 'defect_signs.races.lost')} of {pluralize(pairs, 'pair')} lost a write"
 
 
 def too_few_races(by_part: Mapping[str, Measurements]) -> str:
     runs = [by_part[part] for part in (LOAD, SERVICES) if part in by_part]
     if any(text_at(run, f"defects.{LOST_UPDATES.id}.state") == ABSENT for run in runs):
         return ""
-    return "other replies were wrong" if _total(runs, "replies.wrong") else "too few pairs of writes were checked"
+    return "other replies were wrong" if total(runs, "replies.wrong") else "too few pairs of writes were checked"
 
 
 def replicas(runs: Runs) -> str:
-    expected = _total(runs, "await.expected")
-    ran = f"{min(_total(runs, 'await.running'), expected)} of {expected} ran"
-    return f"{ran}, {_total(runs, 'invariants.containers_changed')} replaced or extra"
+    expected = total(runs, "await.expected")
+    ran = f"{min(total(runs, 'await.running'), expected)} of {expected} ran"
+    return f"{ran}, {total(runs, 'invariants.containers_changed')} replaced or extra"
 
 
 def scale(runs: Runs) -> str | None:
@@ -80,14 +80,14 @@ def update(runs: Runs) -> str | None:
     step = tree_at(runs[0], "rolling_update")
     if not step:
         return None
-    down = f"{_total([step], 'services_down')} of {pluralize(_total([step], 'services'), 'service')} had downtime"
-    if unconverged := _total([step], "unconverged"):
+    down = f"{total([step], 'services_down')} of {pluralize(total([step], 'services'), 'service')} had downtime"
+    if unconverged := total([step], "unconverged"):
         down = f"then gave up on {pluralize(unconverged, 'service')}; {down}"
     return f"{step['updated']} replaced in {_seconds(step, 'time')}, {down}"
 
 
 def deletes(runs: Runs) -> str:
-    deleted = _total(runs, "cleanup.services_deleted", "delete.deleted")
+    deleted = total(runs, "cleanup.services_deleted", "delete.deleted")
     left_behind = [count for run in runs if (count := count_at(run, "cleanup.containers_left_behind")) is not None]
     stayed = f", {pluralize(sum(left_behind), 'container record')} stayed" if left_behind else ""
     return f"{pluralize(deleted, 'service')} deleted{stayed}"
@@ -95,12 +95,12 @@ def deletes(runs: Runs) -> str:
 
 def dead_containers(runs: Runs) -> str | None:
     seconds = _seconds(runs[0], "kill_containers.time")
-    return seconds and f"{_total(runs, 'kill_containers.killed')} ended, replaced within {seconds}"
+    return seconds and f"{total(runs, 'kill_containers.killed')} ended, replaced within {seconds}"
 
 
 def real_worker(runs: Runs) -> str:
-    started, stopped = _total(runs, "await.running"), _total(runs, "retired.observed")
-    exits = f"{_total(runs, 'kill_containers.reported')} of {pluralize(_total(runs, 'kill_containers.killed'), 'exit')}"
+    started, stopped = total(runs, "await.running"), total(runs, "retired.observed")
+    exits = f"{total(runs, 'kill_containers.reported')} of {pluralize(total(runs, 'kill_containers.killed'), 'exit')}"
     return f"started {started}, stopped {stopped}, {exits} seen with the right state"
 
 
@@ -114,7 +114,7 @@ def worker_memory(runs: Runs) -> str | None:
 
 def worker_loss(runs: Runs) -> str | None:
     seconds = _seconds(runs[0], "loss.restored")
-    return seconds and f"{pluralize(_total(runs, 'loss.replaced'), 'container')} moved in {seconds}"
+    return seconds and f"{pluralize(total(runs, 'loss.replaced'), 'container')} moved in {seconds}"
 
 
 def leader_loss(runs: Runs) -> str | None:
@@ -148,7 +148,7 @@ def outage_too_short(by_part: Mapping[str, Measurements]) -> str:
 
 
 def _replaced(runs: Runs) -> str:
-    return f"{pluralize(_total(runs, 'invariants.containers_changed'), 'container')} replaced"
+    return f"{pluralize(total(runs, 'invariants.containers_changed'), 'container')} replaced"
 
 
 def restart(runs: Runs) -> str | None:
@@ -158,10 +158,10 @@ def restart(runs: Runs) -> str | None:
 
 def writes(runs: Runs) -> str:
     checks = [tree_at(run, "audit_writes") for run in runs]
-    creates = pluralize(_total(checks, "acknowledged", "canaries.acknowledged"), "create")
-    lost = f"{_total(checks, 'broken')} lost"
+    creates = pluralize(total(checks, "acknowledged", "canaries.acknowledged"), "create")
+    lost = f"{total(checks, 'broken')} lost"
     if any(map(met_deletes, checks)):
-        return f"{creates} and {pluralize(_total(checks, 'canaries.deletes'), 'delete')}, {lost}"
+        return f"{creates} and {pluralize(total(checks, 'canaries.deletes'), 'delete')}, {lost}"
     return f"{creates}, {lost}; deletes not tested"
 
 
@@ -170,8 +170,8 @@ def kept_counts(runs: Runs) -> str:
     for resource, unit in kept.UNITS.items():
         counted = [(run, usages) for run in runs if (usages := kept.usages(run, resource))]
         for run, usages in sorted(counted, key=lambda pair: -pair[1][0].retained["kept"])[:1]:
-            retained, total = usages[0].retained, len(kept.managers(run))
-            coverage = f" ({len(usages)} of {total} managers)" if len(usages) < total else ""
+            retained, manager_count = usages[0].retained, len(kept.managers(run))
+            coverage = f" ({len(usages)} of {manager_count} managers)" if len(usages) < manager_count else ""
             texts.append(f"{unit} {retained['first']:,} to {retained['last']:,}{coverage}")
     return ", ".join(texts)
 

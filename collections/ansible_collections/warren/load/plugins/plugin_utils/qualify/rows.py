@@ -11,12 +11,17 @@ from ansible_collections.warren.load.plugins.module_utils.api import known_defec
 from ansible_collections.warren.load.plugins.module_utils.objectives import undeclared
 
 from . import row_figures as figures
-from .parts import LEADER_LOSS, LOAD, NAMES, OUTAGE, POWER_CUT, RESTART, SERVICES, WORKER, WORKER_LOSS
+from .parts import HYBRID, LEADER_LOSS, LOAD, NAMES, OUTAGE, POWER_CUT, RESTART, SERVICES, WORKER, WORKER_LOSS
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
+
+
+class Count(t.NamedTuple):
+    paths: tuple[str, ...]
+    if_zero: str
 
 
 class Check(t.NamedTuple):
@@ -38,13 +43,25 @@ class Check(t.NamedTuple):
     """The steps whose misses fail it."""
     doubt: Callable[[Mapping[str, Measurements]], str] = lambda _by_part: ""
     """Returns why it was not tested although its proof passed, or ""."""
+    counts: tuple[Count, ...] = ()
+    """What its parts must have counted at least once. Otherwise its proof has passed for lack of anything to judge."""
     unplanned: str = "its part was not planned"
     depends_on_worker: bool = False
     """Whether the build's own worker could fare otherwise than a hollow one, which no other row would show."""
 
 
 _WITHOUT_FAULT = (LOAD, SERVICES)
+_CLUSTERS = tuple(name for name in NAMES if name != HYBRID)  # the hybrid node feeds only its own row
 _RECOVERY = ("writes-recovered", "replicas-missing", "containers-stable")
+_RAN = Count(("await.running",), "no container ran")
+_KILLED = Count(("kill_containers.killed",), "no container was ended")
+_LIFE_CYCLE = (
+    _RAN,
+    Count(("retired.observed",), "no container was seen to stop"),
+    _KILLED,
+    Count(("kill_containers.reported",), "no poll saw the state of a container after its exit"),
+)
+_WRITES = Count(("audit_writes.acknowledged", "audit_writes.canaries.acknowledged"), "no write was acknowledged")
 UPDATES = Check(
     "update",
     "Rolling updates",
@@ -54,6 +71,7 @@ UPDATES = Check(
     figures.update,
     (known.ROLLING_UPDATE,),
     ("rolling_update",),
+    counts=(Count(("rolling_update.updated",), "no container was replaced"),),
 )
 LEAKS = Check(
     "leaks",
@@ -64,8 +82,8 @@ LEAKS = Check(
     figures.kept_counts,
     doubt=figures.large_rise,
 )
-START = Check("start", "Cluster start", "A cluster comes up", NAMES, (), figures.clusters)
-OTHERS = Check("others", "Other checks", "All other checks pass", NAMES, ("process-stability",), figures.others)
+START = Check("start", "Cluster start", "A cluster comes up", _CLUSTERS, (), figures.clusters)
+OTHERS = Check("others", "Other checks", "All other checks pass", _CLUSTERS, ("process-stability",), figures.others)
 CHECKS = (
     START,
     Check(
@@ -75,8 +93,17 @@ CHECKS = (
         _WITHOUT_FAULT,
         ("containers-running", "containers-stable"),
         figures.replicas,
+        counts=(_RAN,),
     ),
-    Check("replies", "API replies", "Replies are right", _WITHOUT_FAULT, ("wrong-replies",), figures.replies),
+    Check(
+        "replies",
+        "API replies",
+        "Replies are right",
+        _WITHOUT_FAULT,
+        ("wrong-replies",),
+        figures.replies,
+        counts=(Count(("replies.checked",), "no reply was checked"),),
+    ),
     Check(
         "races",
         "Overlapping writes",
@@ -106,6 +133,7 @@ CHECKS = (
         figures.deletes,
         (known.ORPHANS, known.RECORDS, known.REVIVED_RECORDS, known.EARLY_STOPS, known.FORGOTTEN_CONTAINERS),
         ("delete",),
+        counts=(Count(("cleanup.services_deleted", "delete.deleted"), "no service was deleted"),),
     ),
     Check(
         "dead-container",
@@ -115,6 +143,7 @@ CHECKS = (
         ("containers-noticed", "containers-replaced"),
         figures.dead_containers,
         steps=("kill_containers",),
+        counts=(_KILLED,),
     ),
     Check(
         WORKER,
@@ -123,7 +152,18 @@ CHECKS = (
         (WORKER,),
         ("containers-running", "containers-stopped", "containers-noticed", "containers-replaced"),
         figures.real_worker,
+        counts=_LIFE_CYCLE,
         unplanned="no part had a real worker",
+    ),
+    Check(
+        HYBRID,
+        "Hybrid node",
+        "A hybrid node starts, stops and reports containers",
+        (HYBRID,),
+        ("containers-running", "containers-stopped", "containers-noticed", "containers-replaced"),
+        figures.real_worker,
+        counts=_LIFE_CYCLE,
+        unplanned="no part had a hybrid node",
     ),
     Check(
         WORKER_LOSS,
@@ -132,6 +172,7 @@ CHECKS = (
         (WORKER_LOSS,),
         ("worker-undetected", "replicas-missing"),
         figures.worker_loss,
+        counts=(Count(("loss.replaced",), "no container had to move"),),
     ),
     Check(
         LEADER_LOSS,
@@ -171,16 +212,29 @@ CHECKS = (
         (OUTAGE, LEADER_LOSS, RESTART),
         ("lost-writes",),
         figures.writes,
+        counts=(_WRITES,),
     ),
     Check(
-        POWER_CUT, "Writes in a power cut", "Writes survive a power cut", (POWER_CUT,), ("lost-writes",), figures.writes
+        POWER_CUT,
+        "Writes in a power cut",
+        "Writes survive a power cut",
+        (POWER_CUT,),
+        ("lost-writes",),
+        figures.writes,
+        counts=(_WRITES,),
     ),
     LEAKS,
     OTHERS,
 )
-_TARGET_FIGURES = {"worker-memory": figures.worker_memory}
+
+
+def _target(name: str, label: str, parts: tuple[str, ...]) -> Check:
+    check = Check(name, label, label, parts, (name,))
+    return check._replace(describe=figures.worker_memory, counts=(_RAN,)) if name == "worker-memory" else check
+
+
 GUIDE = tuple(
-    Check(name, row["label"], row["label"], tuple(row["scorecard"]), (name,), _TARGET_FIGURES.get(name))
+    _target(name, row["label"], tuple(row["scorecard"]))
     for name, row in undeclared.built_in().items()
     if "guide" in row.get("traits", ())
 )

@@ -12,7 +12,7 @@ from pathlib import PurePath
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, MANUAL
 from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion import reservation
-from ansible_collections.warren.load.plugins.module_utils.units import clock, pluralize
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, clock, pluralize
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import (
     WIDTH,
@@ -38,7 +38,7 @@ from . import part_warnings
 from .overall_verdict import judge, outcome_text, untested_ids
 from .part_problems import of_part, with_one_command
 from .part_results import PartResult, no_cluster_came_up
-from .parts import LOAD, WORKER
+from .parts import LOAD, WITH_CONTAINERS, WORKER
 from .rows import GUIDE, START
 from .scores import FAILED, KNOWN_DEFECT, NO_CLUSTER, NOT_TESTED, PASSED, RowState, Score, untested_defects
 
@@ -126,8 +126,8 @@ def _caveats(plan: Qualification, parts: Sequence[PartResult]) -> Iterator[str]:
     marks = {mark for part in parts if part.run for mark in part.run.document["run"].get("marks") or ()}
     if "simulator" in marks:
         yield wording.MARK_SENTENCES["simulator"]
-    elif "hollow" in marks and any(part.name == WORKER for part in parts):
-        yield f"The workers are hollow (simulated), except in the part {WORKER}."
+    elif "hollow" in marks and (real := [part.name for part in parts if part.name in WITH_CONTAINERS]):
+        yield f"The workers are hollow (simulated), except in the {'parts' if real[1:] else 'part'} {all_of(real)}."
     elif "hollow" in marks and WORKER not in plan.obstacles:
         yield f"The workers are hollow (simulated). To test your build's worker, run the part {WORKER}."
     elif "hollow" in marks:

@@ -16,6 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.conclusion 
 from .excuses import Excused
 from .part_results import no_cluster_came_up
 from .parts import LOAD, SERVICES, Qualification
+from .row_figures import total
 from .rows import CHECKS, GUIDE, OTHERS, START, UPDATES, Check, check_of_defect
 
 if t.TYPE_CHECKING:
@@ -70,7 +71,11 @@ def _with_figures(row: Score, parts: Sequence[PartResult]) -> Score:
     measuring_parts = [part for part in _parts_of(row.check, parts) if part.run]
     if row.judgement and row.part:
         measuring_parts = [row.part]
-    measured = row.check.describe([part.measurements for part in measuring_parts]) if row.check.describe else None
+    runs = [part.measurements for part in measuring_parts]
+    uncounted = next((count for count in row.check.counts if not total(runs, *count.paths)), None)
+    if uncounted and row.state == PASSED:
+        return dataclasses.replace(row, state=NOT_TESTED, reason=uncounted.if_zero)
+    measured = row.check.describe(runs) if row.check.describe else None
     if row.check.depends_on_worker and any(part.has_hollow_workers for part in measuring_parts):
         measured = ", ".join(filter(None, (measured, "with hollow workers")))
     return dataclasses.replace(row, measured=measured)
@@ -83,7 +88,7 @@ def _is_evidence_for(judgement: Judgement, check: Check) -> bool:
 def shown_defects(rows: Sequence[Score], parts: Sequence[PartResult]) -> list[str]:
     """Return the known defects that a part saw, without those of the rows that are left out."""
     checks = {row.check for row in rows}
-    seen_defects = {defect for part in parts if part.run for defect in part.run.defects}
+    seen_defects = {defect for part in parts for defect in part.defects}
     return [defect for defect in known.DEFECTS if defect in seen_defects and check_of_defect(defect) in checks]
 
 
@@ -108,10 +113,7 @@ def _score(check: Check, plan: Qualification, parts: Sequence[PartResult], failu
         part, (reason, owed) = next(((part, gap) for part, gap in gaps if gap), (None, ("its part did not run", True)))
         return Score(check, NOT_TESTED, reason, part, owed=owed, judgement=target)
     part_by_defect = {
-        defect: part
-        for part in reversed(parts)
-        for defect in (part.run.defects if part.run else ())
-        if check_of_defect(defect) is check
+        defect: part for part in reversed(parts) for defect in part.defects if check_of_defect(defect) is check
     }
     if defects := [name for name in known.DEFECTS if name in part_by_defect]:
         return Score(check, KNOWN_DEFECT, ", ".join(defects), part_by_defect[defects[0]], defects)
@@ -164,7 +166,7 @@ def _gap(check: Check, part: PartResult) -> tuple[str, bool] | None:
 
 def _why_skipped(check: Check, part: PartResult) -> str | None:
     """Return why a step that the check needs was skipped, or None."""
-    phases = part.run.document["run"]["phases"] if part.run else []
+    phases = part.phases
     failed_steps = [phase["name"] for phase in phases if phase["status"] == "failed"]
     if failed_steps and not any(phase["status"] == "ok" and phase.get("duration") for phase in phases):
         return f"{failed_steps[0]} failed"

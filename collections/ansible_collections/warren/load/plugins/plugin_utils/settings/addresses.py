@@ -39,7 +39,9 @@ def manager_addresses(
     """
     ip = _node_address(surroundings, host)
     ip = f"[{ip}]" if ":" in ip and not ip.startswith("[") else ip
-    defaults = [f"{ip}:8080", f"{ip}:7946", "127.0.0.1:9090"]
+    # A hybrid node's worker calls its manager on 127.0.0.1, and the certificate has only the Raft address.
+    raft_ip = "127.0.0.1" if surroundings.hybrid else ip
+    defaults = [f"{ip}:8080", f"{raft_ip}:7946", "127.0.0.1:9090"]
     # In the sandbox, the ports count up from `port`, except that a real Warren always serves HTTP on port 9090.
     if port is not None:
         defaults = [f"127.0.0.1:{number}" for number in (port, port + 1, 9090 if is_real_warren else port + 2)]

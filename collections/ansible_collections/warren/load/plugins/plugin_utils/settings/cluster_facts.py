@@ -72,6 +72,7 @@ def derive(public: Public, surroundings: Surroundings) -> Settings:
         "_other_shape": cluster.other_shape,
         "_cuts_power": surroundings.cuts_power,
         "_embedded": cluster.embedded,
+        "_hybrid": surroundings.hybrid,
         "_network": _network(cluster),
         "errors": list(dict.fromkeys(public.errors)),
     }

@@ -304,6 +304,7 @@ class Settings(Declared, NodeSettings, HostSettings, PathSettings, ApiSettings, 
     _notes: list[str]
     _at_start: dict[str, str]  # the given settings that only take effect when a node starts
     _other_shape: list[str]  # how the workers of the running sandbox differ from those that were asked for
+    _hybrid: bool  # whether the sandbox is one hybrid node
     _cuts_power: bool  # whether a step of the run injects the fault power_loss
     _embedded: bool  # whether this is the sandbox, on loopback or in namespaces
     _network: SandboxNetwork

@@ -417,7 +417,7 @@ class Cluster:
                 "give the path of a Warren program, or "
                 f"{'leave it out' if self.embedded else f'say {SIMULATOR}'} to use the simulator."
             )
-        if self.wants_real and not self.real_workers:
+        if self.wants_real and not (self.real_workers or self.around.hybrid):
             yield "warren_load_workers is 0, but warren_load_worker_kind is real: ask for at least one worker."
         if self.sandbox_range and self.public.given("worker_kind") == "hollow":
             yield "The sandbox of this playbook has real workers: test hollow ones with another ansible-playbook."

@@ -62,12 +62,13 @@ manager_addresses:
   - --bind-addr
   - "{{ manager_cluster.me.raft_address }}"
   - --api-addr
-  - "{{ manager_cluster.me.api_address }}"
+  # A hybrid node's worker calls the API on loopback.
+  - "{{ '0.0.0.0:' ~ manager_cluster.me.api_address.rpartition(':')[2] if manager_cluster['_hybrid'] else manager_cluster.me.api_address }}"
   - --data-dir
   - "{{ manager_data_dir }}"
   - --enable-pprof
 manager_flags: "{{ manager_real_flags if manager_cluster.binary else manager_simulator_flags }}"
-manager_real_flags: "{{ binary_program.flags | default([]) }}"
+manager_real_flags: "{{ binary_program.flags | default([]) | reject('in', ['--manager-only'] if manager_cluster['_hybrid'] else []) | list }}"
 # The private folder for files that simulated managers share. The simulator's own folder is used, because every simulated manager can see it.
 manager_common_dir: "{{ manager_cluster.simulator | dirname }}"
 # Warren accepts a join token only on its command line, where other users can read it.

@@ -14,6 +14,9 @@ from ansible_collections.warren.load.tests.support.runs import make_run
 PROGRAMS = {
     "tls": b"/warren.v1.WarrenAPI/ListContainers /warren.v1.WarrenAPI/UpdateServiceImage",
     "tls-without-update": b"/warren.v1.WarrenAPI/ListContainers",
+    "hybrid": b"/warren.v1.WarrenAPI/ListContainers manager-only",
+    "script": b"#!/bin/sh\necho --data-dir --manager-only\n",
+    "old-script": b"#!/bin/sh\necho --data-dir\n",
     "plaintext": b"/warren.v1.WarrenAPI/ListTasks",
 }
 NO_RUNC = sandbox_network.Obstacle("runc", "run apt-get install runc", "")
@@ -30,6 +33,7 @@ def plan(tmp_path, monkeypatch):
         if program:
             settings["binary"] = str(tmp_path / program)
             (tmp_path / program).write_bytes(PROGRAMS[program])
+            (tmp_path / program).chmod(0o755)
         variables, templar, loader = make_run(tmp_path, "load", facts, **settings).variables.context
         own = ("load_cluster", "load_scenario", "warren_load_scenario_file")
         return parts.Planner({name: variables[name] for name in variables if name not in own}, templar, loader).plan(
@@ -49,7 +53,9 @@ def names(plan):
 
 def test_only_two_ids_add_parts(plan):
     assert names(plan(fixed="placement,records,failover,manager-outage")) == ALWAYS
-    assert names(plan(fixed="manager-join,manager-restart")) == [name for name in parts.NAMES if name != "worker"]
+    assert names(plan(fixed="manager-join,manager-restart")) == [
+        name for name in parts.NAMES if name not in parts.WITH_CONTAINERS
+    ]
 
 
 def test_the_outage_and_the_power_cut_always_have_one_manager(plan):
@@ -62,8 +68,13 @@ def test_the_outage_and_the_power_cut_always_have_one_manager(plan):
 def test_the_scale_sizes_only_the_load(plan):
     found = plan(scale="massive", replicas=7)
     assert found.parts[0].does == "the guide's test, with 1000 services"
-    for name, small in {"scale": "small", "services": 10, "replicas": 3, "workers": 2}.items():
+    for name, small in {"scale": "small", "services": 10, "replicas": 3}.items():
         assert setting(found, name) == dict.fromkeys(ALWAYS, small) | {"load": None}
+    assert setting(found, "workers") == dict.fromkeys(ALWAYS, 2) | {"load": None, "services": 100}
+
+
+def test_only_hollow_workers_are_multiplied_for_the_global_service(plan):
+    assert setting(plan(worker_kind="real"), "workers")["services"] == 2
 
 
 def test_settings_of_faults_do_not_reach_the_parts(plan):
@@ -129,7 +140,8 @@ def test_a_small_inventory_says_what_it_lacks(plan):
     hosts = {"m": {"ansible_host": "10.0.0.1"}, "w": {"ansible_host": "10.0.0.2"}, "localhost": {}}
     found = plan(sandbox=False, fixed="manager-join", facts={"groups": groups, "hostvars": hosts})
     assert names(found) == ["load", "services", "outage"]
-    assert [found.obstacles[name] for name in ("worker-loss", "leader-loss", "power-cut")] == [
+    assert [found.obstacles[name] for name in ("hybrid", "worker-loss", "leader-loss", "power-cut")] == [
+        "it needs the sandbox",
         "it needs two worker hosts",
         "it needs three manager hosts",
         "it needs the sandbox",
@@ -194,7 +206,32 @@ def test_the_part_worker_is_left_out(with_containerd, options, reason):
     assert ("worker" in names(found), found.obstacles.get("worker")) == (False, reason)
 
 
-def test_a_scorecard_of_an_earlier_release_resumes_without_the_part_worker(with_containerd):
-    found = with_containerd()
+@pytest.mark.parametrize(
+    ("options", "reason"),
+    [
+        ({"program": "hybrid"}, None),
+        ({"program": "hybrid", "worker_kind": "real", "managers": 1, "workers": 5}, None),
+        ({"program": "script"}, None),
+        ({"program": "old-script"}, "the build has no hybrid mode"),
+        ({"program": "plaintext"}, "the build has no hybrid mode"),
+        ({"program": "hybrid", "worker_kind": "hollow"}, "warren_load_worker_kind is hollow"),
+        ({"program": ""}, "the simulator has no worker"),
+    ],
+)
+def test_the_part_hybrid_needs_containers_and_a_build_with_that_mode(with_containerd, options, reason):
+    found = with_containerd(**options)
+    assert ("hybrid" in names(found), found.obstacles.get("hybrid")) == (reason is None, reason)
+
+
+def test_the_hybrid_node_is_alone(with_containerd):
+    found = with_containerd("hybrid", fixed="manager-join", scale="massive")
+    assert [setting(found, name)["hybrid"] for name in ("managers", "workers", "repairs")] == [1, 0, None]
+    assert [part.name for part in found.parts if part.variables.get("_load_hybrid")] == ["hybrid"]
+    assert len(parts.can_overlap(names(found))) <= parts.MAX_AT_ONCE
+
+
+def test_a_scorecard_of_an_earlier_release_resumes_without_the_newer_parts(with_containerd):
+    found = with_containerd("hybrid")
     assert names(parts.as_begun(found, ALWAYS)) == ALWAYS
+    assert set(names(parts.as_begun(found, [*ALWAYS, "worker"]))) == {*ALWAYS, "worker"}
     assert parts.as_begun(found, names(found)) == found

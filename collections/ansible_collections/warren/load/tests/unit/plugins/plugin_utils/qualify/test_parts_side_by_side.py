@@ -21,7 +21,7 @@ from ansible_collections.warren.load.tests.support import stored_runs
 from ansible_collections.warren.load.tests.support.playbook_processes import Playbook
 from ansible_collections.warren.load.tests.support.scorecards import Stored
 
-NAMES = [name for name in parts.NAMES if name != "worker"]
+NAMES = [name for name in parts.NAMES if name not in parts.WITH_CONTAINERS]
 SECONDS = dict(zip(NAMES, (100, 110, 120, 130, 140, 300, 50), strict=True))
 WAITING = ["services", "worker-loss", "outage", "power-cut"]
 

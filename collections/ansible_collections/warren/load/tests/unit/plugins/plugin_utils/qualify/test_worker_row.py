@@ -41,9 +41,26 @@ def test_the_worker_s_memory_has_the_guide_s_row(stored):
     assert stored.outcome() == ("fail", ["worker-memory"])
 
 
-def test_the_worker_s_memory_counts_only_containers_that_ran(stored):
-    stored.runs["worker"]["measurements"]["await"]["running"] = 0
-    assert stored.row("worker-memory").measured == "with 0 containers"
+@pytest.mark.parametrize(
+    ("row", "path", "reason"),
+    [
+        ("worker-memory", "await.running", "no container ran"),
+        ("worker", "kill_containers.reported", "no poll saw the state of a container after its exit"),
+        ("worker", "retired.observed", "no container was seen to stop"),
+        ("replicas", "await.running", "no container ran"),
+        ("replies", "replies.checked", "no reply was checked"),
+        ("dead-container", "kill_containers.killed", "no container was ended"),
+        ("worker-loss", "loss.replaced", "no container had to move"),
+    ],
+)
+def test_a_row_that_counted_nothing_is_not_tested_and_stays_green(stored, row, path, reason):
+    assert stored.row(row).state == "passed"
+    step, key = path.split(".")
+    for run in stored.runs.values():
+        run["measurements"].get(step, {}).pop(key, None)
+    found = stored.row(row)
+    assert (found.state, found.reason, found.measured) == ("not tested", reason, None)
+    assert stored.outcome() == ("pass", [])
 
 
 @pytest.mark.parametrize(("only", "is_green"), [("", True), ("worker", False)])
