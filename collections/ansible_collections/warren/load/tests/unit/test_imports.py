@@ -79,7 +79,7 @@ def test_code_for_hosts_imports_no_controller_code(graph):
         ("await_containers", 77),
         ("cluster_info", 52),
         ("containers", 16),
-        ("evidence", 29),
+        ("evidence", 30),
         ("footprint", 22),
         ("host_info", 19),
         ("preflight", 59),

@@ -143,7 +143,9 @@ _PROCESS = Fields(
                 "lost": Leaf(),
                 "crash": Items(Leaf()),
                 "last_lines": Items(Leaf()),
-                "error_groups": Items(Fields({"peer": Leaf(), "count": Leaf("1"), "first": Leaf()})),
+                "error_groups": Items(
+                    Fields({"count": Leaf("1"), **dict.fromkeys(("peer", "kind", "step", "defect", "first"), Leaf())})
+                ),
                 "size": Leaf("KB"),
                 "heartbeats_failed": Leaf("1"),
                 "longest": Fields({"bytes": Leaf("B"), "text": Leaf()}),

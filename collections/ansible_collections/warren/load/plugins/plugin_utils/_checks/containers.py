@@ -28,6 +28,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence impo
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes, side_effects
 from ansible_collections.warren.load.plugins.plugin_utils.results.kill_steps import kills, misreported_ends
+from ansible_collections.warren.load.plugins.plugin_utils.results.log_errors import first_unexplained
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
     lookup,
@@ -108,7 +109,7 @@ def running(evidence: Evidence) -> Iterator[Finding]:
         return
     # Only a worker's log shows why a container does not start.
     workers = worker_rows(tree_at(evidence.measurements, "resources"))
-    first_errors = {row.get("name"): lookup(row, "log.first_error") for row in workers}
+    first_errors = {row.get("name"): first_unexplained(row) for row in workers}
     for name, line in [(name, line) for name, line in first_errors.items() if line][:MAX_HOSTS_NAMED]:
         yield Finding(f"not-running-{name}", "problem", f"First error logged by {name}: {line}")
 

@@ -7,16 +7,18 @@ from __future__ import annotations
 
 import dataclasses
 import typing as t
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterator
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, SEEN
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.error_kinds import FAILED_PULL, FAILED_START
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.log_lines import ANY_MANAGER
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_evidence import Miss
 from ansible_collections.warren.load.plugins.module_utils.objectives.cause_table import CONNECTION_ERRORS, FAULT
 from ansible_collections.warren.load.plugins.module_utils.units import pluralize
 from ansible_collections.warren.load.plugins.plugin_utils.findings import start_rules
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence, Finding, about
-from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
+from ansible_collections.warren.load.plugins.plugin_utils.results import log_errors, start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.fault_exits import own_exits
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
@@ -95,30 +97,46 @@ class _Lines(t.NamedTuple):
     process: str
     total: int
     first: str
-    expected: bool = False
 
 
-def _errors(row: Measurements, evidence: Evidence) -> Iterator[_Lines]:
-    """Split a process's errors into those that a fault explains, because it hit one end of a connection, and others.
+class _Cause(t.NamedTuple):
+    """What explains some errors. ``id`` is that of their finding, without its prefix."""
+
+    id: str
+    because: str
+    noun: str = "error"
+
+
+_FAULT = _Cause("fault", "That is expected of the fault.", "connection error")
+_FAILED_STARTS = _Cause("failed-starts", "They are about the containers that did not start.")
+
+
+def _fault_explains(process: str, peer: str, evidence: Evidence) -> bool:
+    """Return whether a fault hit one end of the connection from a process to its peer.
 
     Errors are matched with a fault by node and not by time, because Warren prints some errors without a timestamp.
     """
-    name, groups = text_at(row, "name"), rows_at(row, "log.error_groups")
-    if not groups:
-        yield _Lines(name, count_at(row, "log.error") or 0, text_at(row, "log.first_error"))
     fault_facts = {
         "nodes": [fault.get("target") for fault in evidence.table("faults.faults") if fault.get("kind") != "clock_step"]
     }
     managers = rows_at(evidence.environment, "managers")
-    for group in groups:
-        peers = [
-            text_at(manager, "name")
-            for manager in managers
-            if group["peer"] in (ANY_MANAGER, manager.get("raft_address"))
-        ]
-        connection_ends = [Miss(CONNECTION_ERRORS, nodes=frozenset({node})) for node in (name, *peers) if group["peer"]]
-        expected = any(evidence.causes.explains(FAULT, end, fault_facts) for end in connection_ends)
-        yield _Lines(name, count_at(group, "count") or 0, text_at(group, "first"), expected)
+    peers = [text_at(manager, "name") for manager in managers if peer in (ANY_MANAGER, manager.get("raft_address"))]
+    connection_ends = [Miss(CONNECTION_ERRORS, nodes=frozenset({node})) for node in (process, *peers)]
+    return any(evidence.causes.explains(FAULT, end, fault_facts) for end in connection_ends)
+
+
+def _cause(process: str, group: Measurements, evidence: Evidence) -> _Cause | None:
+    """Return what explains a group of a process's errors, if anything does."""
+    if step := text_at(group, "step"):
+        return _Cause(f"step-{step}", f"That is expected of the step `{step}`.")
+    if defect := DEFECTS.get(text_at(group, "defect")):
+        is_seen = evidence.get(f"defects.{defect.id}.state") == SEEN
+        source = defect.link if is_seen else defect.assumption
+        return _Cause(f"defect-{defect.id}", f"That is expected of the known defect {defect.id}. {source}")
+    if peer := text_at(group, "peer"):
+        return _FAULT if _fault_explains(process, peer, evidence) else None
+    is_quoted = any(process in texts_at(reason, "processes") for reason in evidence.table("failed_starts.reasons"))
+    return _FAILED_STARTS if is_quoted and group.get("kind") in (FAILED_PULL, FAILED_START) else None
 
 
 def _log_finding(kind: str, severity: str, noun: str, groups: list[_Lines], because: str = "") -> Iterator[Finding]:
@@ -138,16 +156,18 @@ def _log_finding(kind: str, severity: str, noun: str, groups: list[_Lines], beca
 @about("crash")
 def logs(evidence: Evidence) -> Iterator[Finding]:
     reason = "The manager tried to write while it was not the leader."
-    explained = sum(count_at(row, "count") or 0 for row in evidence.table("failed_starts.reasons") if row["processes"])
-    errors = [lines for row in evidence.processes() for lines in _errors(row, evidence)]
-    unexpected = [lines for lines in errors if not lines.expected]
-    severity = "warning" if sum(lines.total for lines in unexpected) > explained else "note"
+    errors: dict[_Cause | None, list[_Lines]] = defaultdict(list)
+    for row in evidence.processes():
+        name = text_at(row, "name")
+        for group in log_errors.groups(row):
+            lines = _Lines(name, count_at(group, "count") or 0, text_at(group, "first"))
+            errors[_cause(name, group, evidence)].append(lines)
     # A manager accepts an update before it deploys it, so only its log says why a rollout did not happen.
     stalled = not {"update-finished", "scale-converged"}.isdisjoint(evidence.missed)
-    for finding in _log_finding("error", severity, "error", unexpected):
+    for finding in _log_finding("error", "warning", "error", errors[None]):
         yield dataclasses.replace(finding, families=("crash", "rollout")) if stalled else finding
-    expected = [lines for lines in errors if lines.expected]
-    yield from _log_finding("fault", "note", "connection error", expected, "That is expected of the fault.")
+    for cause in filter(None, errors):
+        yield from _log_finding(cause.id, "note", cause.noun, errors[cause], cause.because)
     for level, noun, because in (("warning", "warning", ""), ("refused", "refused write", reason)):
         groups = [
             _Lines(text_at(row, "name"), count_at(row, f"log.{level}") or 0, text_at(row, f"log.first_{level}"))

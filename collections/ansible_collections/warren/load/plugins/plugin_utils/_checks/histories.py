@@ -12,10 +12,10 @@ from collections import Counter, defaultdict
 
 from ansible_collections.warren.load.plugins.module_utils.checks.events import WRONG_REPLY
 from ansible_collections.warren.load.plugins.module_utils.objectives.causes import objective_id
+from ansible_collections.warren.load.plugins.plugin_utils.results.log_errors import first_unexplained
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     counts_at,
     rows_at,
-    text_at,
     texts_at,
     tree_at,
     value_at,
@@ -182,7 +182,7 @@ def _lacks_records(entry: Entry) -> bool:
 def _manager_errors(measurements: Measurements) -> Iterator[Entry]:
     """Yield what the managers logged, which may explain containers that no worker was ever given."""
     for row in rows_at(measurements, "resources.managers"):
-        if text := text_at(row, "log.first_error"):
+        if text := first_unexplained(row):
             yield {"worker": row["name"], "text": text, "count": None}
 
 
@@ -192,12 +192,9 @@ def _worker_errors(nodes: set[str], measurements: Measurements) -> Iterator[Entr
         for name in sorted(nodes.intersection(texts_at(reason, "processes")))[:1]:
             yield {"worker": name, "text": reason["text"], "count": reason["count"]}
     for row in worker_rows(tree_at(measurements, "resources")):
-        if (
-            row["name"] in nodes
-            and text_at(row, "log.first_error")
-            and not rows_at(measurements, "failed_starts.reasons")
-        ):
-            yield {"worker": row["name"], "text": text_at(row, "log.first_error"), "count": None}
+        text = first_unexplained(row)
+        if text and row["name"] in nodes and not rows_at(measurements, "failed_starts.reasons"):
+            yield {"worker": row["name"], "text": text, "count": None}
     if not rows_at(measurements, "faults.faults"):  # a fault makes the workers' calls fail
         for text, count in Counter(counts_at(measurements, "hollow.errors")).most_common(1):
             yield {"worker": None, "text": text, "count": count}

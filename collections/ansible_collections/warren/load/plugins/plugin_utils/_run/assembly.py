@@ -29,6 +29,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import (
     cpu_shortage,
     defects,
     failed_starts,
+    log_errors,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import anatomy
 from ansible_collections.warren.load.plugins.plugin_utils.results.clocks import Clocks
@@ -101,6 +102,8 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN, journal: 
     measurements = dict(options["measurements"])
     known_defects = defects.observe(measurements, options["environment"], options["marks"])
     measurements["defects"] = known_defects
+    if resources := log_errors.attributed(measurements, texts_at(run, "fixed")):
+        measurements["resources"] = resources
     judgements = _judgements(options, measurements)
     defect_rows = defects.judge(known_defects, texts_at(run, "fixed"))
     used_ids = {row["id"] for row in judgements}

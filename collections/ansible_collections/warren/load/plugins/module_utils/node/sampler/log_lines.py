@@ -10,7 +10,8 @@ Several loggers share the file: zerolog (console or JSON), the Raft library (`[E
 The scheduler and reconciler run on every manager, and followers refuse their writes. These errors are counted
 separately as ``refused``, because every healthy cluster logs hundreds of them.
 
-Errors are also grouped by the manager that could not be reached, so that the controller can match them with a fault.
+Errors are also grouped by the manager that could not be reached, or by their kind and container, so that the controller
+can match them with a fault, a step or a known defect. All other errors form one group, which no limit can displace.
 
 Warren passes on all output of an embedded containerd as errors. Those lines are not Warren's, and are left out.
 
@@ -27,7 +28,7 @@ import hashlib
 import os
 import re
 import zlib
-from collections import deque
+from collections import Counter, deque
 from dataclasses import dataclass, field
 from typing import IO, NamedTuple, cast
 
@@ -36,6 +37,7 @@ from ansible_collections.warren.load.plugins.module_utils.masking import masked
 from ansible_collections.warren.load.plugins.module_utils.node import journald, process_table
 
 from .crash_output import CrashParser
+from .error_kinds import ErrorKinds
 from .number_formats import measurement
 from .start_errors import AT_EVERY_COMMIT, StartErrors
 
@@ -89,6 +91,7 @@ HEARTBEAT_SUCCESS = re.compile(
 REFUSED = re.compile(rb"not the leader|no leader elected|leadership lost")
 ANY_MANAGER = "manager"  # the peer of a failed connection whose line names no Raft address
 MAX_PEERS = 16  # more than any cluster has managers; it bounds the results if a log names ever new addresses
+MAX_CONTAINERS = 200  # for each kind of error; further ones share a group
 LAST_LINES = 5  # that are shown for a process that exited
 # The messages of hashicorp/raft about a call to a peer, and about a connection that a peer had opened.
 RAFT_CALL = re.compile(
@@ -135,6 +138,14 @@ class LogPosition:
     cursor: str = ""
 
 
+class ErrorGroup(NamedTuple):
+    """What the errors of a group have in common."""
+
+    peer: str = ""
+    kind: str = ""
+    container: str = ""
+
+
 @dataclass
 class Counts:
     """The number of log lines at each level, with the first line of each level as an example.
@@ -156,7 +167,9 @@ class Counts:
     last_lines: deque[bytes] = field(default_factory=lambda: deque(maxlen=LAST_LINES))
     crash: CrashParser = field(default_factory=CrashParser)
     start_errors: StartErrors = field(default_factory=StartErrors)
-    errors_by_peer: dict[str, tuple[int, str]] = field(default_factory=dict)  # the count and the first line
+    error_kinds: ErrorKinds = field(default_factory=ErrorKinds)
+    error_groups: dict[ErrorGroup, tuple[int, str]] = field(default_factory=dict)  # the count and the first line
+    groups_by_kind: Counter[str] = field(default_factory=Counter)
 
     def add(self, line: bytes) -> None:
         """Classify a log line by level, and count it."""
@@ -175,10 +188,11 @@ class Counts:
             self.crash.add(line.decode("utf-8", "replace").rstrip())
         if level == "error" and REFUSED.search(line):
             level = "refused"
-        else:
-            self.start_errors.add(line + ending)
+        is_failed_start = level != "refused" and self.start_errors.add(line + ending)
         if level == "error":
-            self._group_error(line)
+            self._group_error(line, is_failed_start=is_failed_start)
+        else:
+            self.error_kinds.note_stop(line)
         if level is not None:
             self.counts[level] += 1
         elif UNREADABLE.match(line) or (not line.isascii() and "\ufffd" in line.decode("utf-8", "replace")):
@@ -187,18 +201,22 @@ class Counts:
         if level is not None and level not in self.first:
             self.first[level] = format_line(line.decode("utf-8", "replace"))
 
-    def _group_error(self, line: bytes) -> None:
-        peer = peer_of(line)
-        if peer not in self.errors_by_peer and len(self.errors_by_peer) >= MAX_PEERS:
-            peer = ""
-        count, first_line = self.errors_by_peer.get(peer) or (0, format_line(line.decode("utf-8", "replace")))
-        self.errors_by_peer[peer] = count + 1, first_line
+    def _group_error(self, line: bytes, *, is_failed_start: bool) -> None:
+        text, peer = line.decode("utf-8", "replace").rstrip(), peer_of(line)
+        kind, container = ("", "") if peer else self.error_kinds.classify(text, is_failed_start=is_failed_start)
+        group = ErrorGroup(peer, kind, container)
+        if group not in self.error_groups and self.groups_by_kind[kind] >= (MAX_CONTAINERS if kind else MAX_PEERS):
+            group = ErrorGroup(kind=kind)
+        if group not in self.error_groups:
+            self.groups_by_kind[kind] += 1
+        count, first_line = self.error_groups.get(group) or (0, format_line(text))
+        self.error_groups[group] = count + 1, first_line
 
     def ending(self) -> list[str]:
         return [format_line(line.decode("utf-8", "replace")) for line in self.last_lines]
 
     def row(self) -> dict[str, object]:
-        """Summarise the log for the results: count and first line per level, crash, errors by peer, and size."""
+        """Summarise the log for the results: count and first line per level, crash, groups of errors, and size."""
         first_lines = {f"first_{level}": self.first.get(level) for level in LEVELS}
         crash = {"crash": [format_line(line) for line in self.crash.lines]} if self.crash.lines else {}
         longest = format_line(COLOURS.sub(b"", self.longest).decode("utf-8", "replace"))
@@ -207,10 +225,10 @@ class Counts:
             "longest": {"bytes": len(self.longest), "text": longest},
         }
         groups = [
-            {"peer": format_line(peer), "count": count, "first": line}
-            for peer, (count, line) in self.errors_by_peer.items()
+            {**group._asdict(), "peer": format_line(group.peer), "count": count, "first": line}
+            for group, (count, line) in self.error_groups.items()
         ]
-        grouped = {"error_groups": groups} if any(self.errors_by_peer) else {}
+        grouped = {"error_groups": groups} if self.error_groups.keys() - {ErrorGroup()} else {}
         return {"place": self.location, **self.counts, **first_lines, **crash, **grouped, **volume}
 
 

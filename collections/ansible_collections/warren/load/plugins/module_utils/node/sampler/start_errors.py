@@ -47,26 +47,28 @@ class StartErrors:
     def __init__(self) -> None:
         self._by_reason: dict[str, StartError] = {}
 
-    def add(self, raw: bytes) -> None:
+    def add(self, raw: bytes) -> bool:
+        """Count the line's reason, if it has one. Return whether it certainly reports a failed start."""
         if raw.endswith(AT_EVERY_COMMIT) or not _HINT.search(raw.lower()):
-            return
+            return False
         line = raw.decode("utf-8", "replace").strip()
         message, error, component = _parse(line)
         text = ": ".join(filter(None, (message, error)))
         lowered, ids = text.lower(), untrusted.UUID.findall(line)
         action, _colon, cause = lowered.removeprefix("warning: ").removeprefix("error: ").partition(": ")
         if not _CONTAINERD.search(lowered) and _OTHER_WORK.search(f"{component} {action}"):
-            return
+            return False
         certain = bool(
             _CONTAINERD.search(lowered) or (_FAILED_STEP.search(lowered) and (ids or _SUBJECT.search(lowered)))
         )
         if not (certain or (ids and cause and (error or _TROUBLE.search(lowered)))):
-            return
+            return False
         reason = failure_reasons.generalise(_TASK.sub("", text))
         if reason in self._by_reason or len(self._by_reason) < (MAX_REASONS if certain else MAX_REASONS // 2):
             row = self._by_reason.setdefault(reason, {"text": reason, "count": 0, "ids": [], "certain": certain})
             row["count"] += 1
             row["ids"] += sorted({full_id[:ID_CHARS] for full_id in ids})[: MAX_IDS - len(row["ids"])]
+        return certain
 
     def rows(self) -> list[StartError]:
         """Return the most frequent reasons, those that are certain first."""

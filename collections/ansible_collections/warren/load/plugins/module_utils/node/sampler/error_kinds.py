@@ -1,0 +1,64 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Recognises the errors about a container that a known defect or a step of the run can explain.
+
+A line must match with its cause, because the same opening words with another cause are another error.
+plugin_utils/results/log_errors.py decides what explains each kind.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+import re
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+
+FAILED_PULL = "failed-pull"
+FAILED_START = "failed-start"  # at any step after the pull
+MISSING = "missing"  # containerd does not have a container that the worker has not begun to stop
+STOP_RACE = "stop-race"  # the worker used a container that it was stopping, or had removed
+EXITED = "exited"  # the worker signalled a container that had exited
+NOT_DELETED = "not-deleted"  # containerd keeps a container whose task was not deleted
+MAX_STOPPING = 10_000  # the number of recent stops to remember
+
+_ID = untrusted.UUID.pattern
+_STOPPING = re.compile(rf"Stopping task ({_ID}) ".encode())
+_CALL = rf"Failed to (?:get container status|(?:stop|delete) container {_ID}): (?:failed to [a-z ]+(?:{_ID})?: )+"
+_NOT_FOUND = rf'(?:container "{_ID}" in namespace "warren"|container {_ID}|task {_ID} not found): not found'
+_TASK_ENDING = (
+    "cannot delete a deleted process: not found|ttrpc: closed(?:: unknown)?"
+    "|task must be stopped before deletion: running: failed precondition"
+)
+_CAUSES = {
+    STOP_RACE: f"(?:no running task found: )?{_NOT_FOUND}|{_TASK_ENDING}",
+    MISSING: _NOT_FOUND,
+    EXITED: "process already finished: not found",
+    NOT_DELETED: f"cannot delete running task {_ID}: failed precondition",
+}
+_KINDS = {kind: re.compile(f"{_CALL}(?:{cause})$") for kind, cause in _CAUSES.items()}
+_PULL = re.compile(r"(?i)\bpull")
+
+
+class ErrorKinds:
+    """Classifies the errors of a log that is fed to it line by line."""
+
+    def __init__(self) -> None:
+        self._stopping: dict[str, None] = {}  # container ids, oldest first
+
+    def note_stop(self, line: bytes) -> None:
+        """Remember the container, if the line says that the worker begins to stop it."""
+        if match := _STOPPING.search(line):
+            self._stopping[match[1].decode()] = None
+        if len(self._stopping) > MAX_STOPPING:
+            del self._stopping[next(iter(self._stopping))]
+
+    def classify(self, error: str, *, is_failed_start: bool) -> tuple[str, str]:
+        """Return the kind of an error and the id of its container. Either is "" if it is unknown."""
+        container = next(iter(untrusted.UUID.findall(error)), "")
+        if is_failed_start:
+            return FAILED_PULL if _PULL.search(error) else FAILED_START, container
+        matching = (kind for kind, pattern in _KINDS.items() if pattern.search(error))
+        kind = next((kind for kind in matching if kind != STOP_RACE or container in self._stopping), "")
+        return kind, container if kind else ""
