@@ -150,7 +150,7 @@ def _log_finding(kind: str, severity: str, noun: str, groups: list[_Lines], beca
         lead_in = f"{name} logged {amount}; the first was"
         if len(totals) > 1:
             lead_in = f"{len(totals)} processes logged {amount}; {name} logged the most ({top_count}), starting with"
-        yield Finding(f"log-{kind}", severity, f"{lead_in}: {first_line}", because)
+        yield Finding(f"log-{kind}", severity, f"{lead_in}: {first_line}", because, details=[first_line])
 
 
 @about("crash")

@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.api import known_defec
 from ansible_collections.warren.load.plugins.module_utils.api.timers import METRICS_TICK, SCHEDULER_TICK
 from ansible_collections.warren.load.plugins.module_utils.phases.await_containers import DECODE_SECONDS
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import BUSY, Finding
-from ansible_collections.warren.load.plugins.plugin_utils.report.content import run_warnings
+from ansible_collections.warren.load.plugins.plugin_utils.report.content import is_quoted, run_warnings
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
     text_at,
@@ -27,6 +27,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
+    from ansible_collections.warren.load.plugins.plugin_utils.report.model import Problem
     from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
     from .part_results import PartResult
@@ -48,17 +49,24 @@ _CAUSED_BY = {
 MAX_SCAN_FACTOR = 10  # a stall of up to this many times the usual decoding time is due to `container-scans`
 
 
-def of_parts(parts: Sequence[PartResult]) -> Iterator[tuple[PartResult, Finding]]:
-    """Yield each kind of warning once, with the first part that has it."""
+def of_parts(parts: Sequence[PartResult], problems: Sequence[Problem]) -> Iterator[tuple[PartResult, Finding]]:
+    """Yield each kind of warning once, with the first part that has it, unless the scorecard's problems quote it."""
     runs = [(part, part.run.document) for part in parts if part.run]
     assumed = _assumed_defects([document for _part, document in runs])
-    shown_ids: set[str] = set()
+    shown_kinds: set[tuple[str, ...]] = set()
     for part, document in runs:
         covered_ids = {finding.id for problem in part.problems for finding in problem.findings}
         warnings = run_warnings(document, functools.partial(_should_show, document, assumed))
         warnings = [warning for warning in warnings if warning.id not in covered_ids]
-        yield from ((part, warning) for warning in warnings if warning.id not in shown_ids)
-        shown_ids.update(warning.id for warning in warnings)
+        new_warnings = [warning for warning in warnings if _kind(warning) not in shown_kinds]
+        yield from ((part, warning) for warning in new_warnings if not is_quoted(warning, problems))
+        shown_kinds.update(map(_kind, warnings))
+
+
+def _kind(warning: Finding) -> tuple[str, ...]:
+    """Return what makes two warnings alike. Logged errors must also have the same words, except for ids and times."""
+    words = " ".join(warning.details).split() if warning.id == "log-error" else []
+    return warning.id, *(word for word in words if not any(map(str.isdigit, word)))
 
 
 def _assumed_defects(documents: Sequence[Results]) -> set[str]:

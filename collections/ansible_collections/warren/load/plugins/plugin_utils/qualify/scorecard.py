@@ -73,7 +73,7 @@ def report(series: Series, plan: Qualification) -> Scorecard:
     caveats = [] if no_cluster_came_up(parts) else list(_caveats(plan, parts))
     warnings = [
         dataclasses.replace(warning, sentence=f"{part.name}: {warning.sentence}")
-        for part, warning in part_warnings.of_parts(parts)
+        for part, warning in part_warnings.of_parts(parts, problems)
     ]
     state: CaseState = ("skipped" if plan.only else "passed") if green else "failure" if verdict == "fail" else "error"
     texts = [warning.sentence for warning in warnings]

@@ -79,7 +79,7 @@ def content(document: Results) -> Report:
         logs=node_logs.kept(document),
         trust=_trust(document, reported),
         problems=_with_fallback_advice(reported),
-        warnings=_warnings(findings, reported),
+        warnings=[warning for warning in _warnings(findings, reported) if not is_quoted(warning, reported)],
         defects=list(known_defects.sentences(document)),
         loaded=load_started(document),
         objectives=tuple(_objective(entry, document) for entry in judgement["objectives"]),
@@ -104,6 +104,13 @@ def run_warnings(document: Results, is_wanted: t.Callable[[Finding], bool]) -> l
     """Return those of a run's warnings that are wanted, with the profiles that explain them."""
     findings = tuple(_findings(document))
     return _warnings(list(filter(is_wanted, findings)), problems(document, findings))
+
+
+def is_quoted(warning: Finding, reported: t.Sequence[Problem]) -> bool:
+    """Return whether the problems show a warning's evidence in every format, so that it would only repeat them."""
+    shown = [text for problem in reported for text in problem.evidence[:MAX_EVIDENCE]]
+    shown += [text for problem in reported if problem.history for _time, text in problem.history.brief]
+    return bool(warning.details) and all(any(detail in text for text in shown) for detail in warning.details)
 
 
 def _with_fallback_advice(reported: tuple[Problem, ...]) -> tuple[Problem, ...]:

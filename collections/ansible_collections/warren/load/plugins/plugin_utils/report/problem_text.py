@@ -41,7 +41,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 from . import history_text
-from .model import Problem, Story
+from .model import Problem
 from .wording import sentence
 
 MAX_EVIDENCE = 3  # the pieces of evidence that every format shows
@@ -122,7 +122,7 @@ def describe(group: Group, document: Results) -> Problem:
     else:
         problem = (_describe_relapse if group.rows[0].get("defect") in DEFECTS else _describe_miss)(group, document)
     return dataclasses.replace(
-        problem,
+        _with_history(problem, group, document),
         title=sentence(problem.title, capital=bool(group.test_bed)),
         effects=[
             *problem.effects,
@@ -130,21 +130,26 @@ def describe(group: Group, document: Results) -> Problem:
             *_timer_limits(group.rows),
             *_doubt(group, document),
         ],
-        history=_history(group, problem, document),
         objectives=[row["id"] for row in group.rows],
         findings=group.findings,
     )
 
 
-def _history(group: Group, problem: Problem, document: Results) -> Story | None:
-    """Return the history of the first miss that has one. That of a service also shows its node."""
+def _with_history(problem: Problem, group: Group, document: Results) -> Problem:
+    """Add the history of the first miss that has one. That of a service also shows its node.
+
+    A logged error is quoted once: in the evidence that every format shows, or else in the history.
+    """
     stored = document.get("histories", {})
     histories = sorted(
         (stored[row["id"]] for row in group.rows if row["id"] in stored), key=lambda row: row["kind"] == "node"
     )
     if not histories or group.is_crash or group.test_bed:
-        return None
-    return history_text.story(histories[0], problem.evidence[:MAX_EVIDENCE])
+        return problem
+    main_evidence, logged = problem.evidence[:MAX_EVIDENCE], [row["text"] for row in histories[0]["said"]]
+    further = [text for text in problem.evidence[MAX_EVIDENCE:] if not any(line in text for line in logged)]
+    story = history_text.story(histories[0], main_evidence)
+    return dataclasses.replace(problem, evidence=[*main_evidence, *further], history=story)
 
 
 def _skipped_steps(group: Group, document: Results) -> Iterator[str]:

@@ -12,6 +12,7 @@ import xml.etree.ElementTree as ET
 
 import pytest
 
+from ansible_collections.warren.load.plugins.plugin_utils._checks.crash import logs
 from ansible_collections.warren.load.plugins.plugin_utils._checks.writes import untested_cut
 from ansible_collections.warren.load.plugins.plugin_utils._common import command_line, shell
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence
@@ -309,6 +310,33 @@ def test_a_warning_about_warren_is_shown_once_in_every_format(green):
     for name in ("report.txt", "report.md", "report.html", "junit.xml", "summary.json"):
         text = (green.series.folder / name).read_text()
         assert (text.count("load: manager-1 went from 44 to 2376 goroutines"), "sampler" in text) == (1, False), name
+
+
+def test_each_kind_of_logged_error_is_a_warning_once(green):
+    errors = {"load": "Failed to audit c1", "services": "Failed to audit c2", "outage": "Failed to schedule c1"}
+    for part, line in errors.items():
+        run = green.runs[part]
+        run["measurements"]["resources"]["managers"][0]["log"].update(error=1, first_error=line)
+        run["findings"] += [finding.row() for finding in logs(Evidence(run))]
+    assert [found.sentence for found in green.card().warnings if found.id == "log-error"] == [
+        f"{part}: manager-1 logged 1 error; the first was: {errors[part]}" for part in ("load", "outage")
+    ]
+
+
+@pytest.mark.parametrize(("red_parts", "warnings"), [(["services"], 0), (["load", "services"], 1)])
+def test_a_logged_error_is_no_warning_if_a_problem_on_the_scorecard_quotes_it(green, red_parts, warnings):
+    run, line = green.runs["services"], "Failed to audit c1"
+    run["measurements"]["resources"]["managers"][0]["log"].update(error=1, first_error=line)
+    run["findings"] += [finding.row() for finding in logs(Evidence(run))]
+    said = [{"worker": "manager-1", "text": line, "count": None}]
+    history = {"subject": "a", "kind": "service", "entries": [], "omitted": 0, "said": said}
+    run["histories"] = {"containers-running": history}
+    for part in red_parts:
+        green.miss(part, "containers-running", value=0)
+        green.runs[part]["findings"].append(warning("not-running", "None ran.", objective="containers-running"))
+    card = green.card()
+    assert render(scorecard.lines(card, "report.html")).count(line) == 1
+    assert sum(found.id == "log-error" for found in card.warnings) == warnings
 
 
 @pytest.mark.parametrize(("state", "fixed", "shown"), [("seen", [], 0), ("absent", [], 1), ("seen", ["heartbeats"], 1)])
