@@ -109,7 +109,7 @@ def _history(
     if service and example.counted:
         entries.append(_count(service, example.until, replay))
     if example.counted and (not nodes - {""} or _lacks_records(entries[-1])):
-        said += _manager_errors(measurements)
+        said += [row for row in _manager_errors(measurements) if row not in said]  # a hybrid node is both
     if example.found is not None:
         entries.append({"at": None, "kind": "audit", "found": example.found})
     omitted = max(0, len(entries) - MAX_ENTRIES)

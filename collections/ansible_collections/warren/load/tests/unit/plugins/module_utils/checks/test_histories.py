@@ -174,8 +174,14 @@ def test_time_without_a_record_counts_only_while_warren_could_have_made_one(virt
     assert unplaced.seconds == seconds
 
 
-@pytest.mark.parametrize(("wanted_less", "is_quoted"), [(1, True), (0, False)], ids=["not created", "not started"])
-def test_the_manager_s_error_goes_with_containers_that_it_did_not_create(run_steps, tmp_path, wanted_less, is_quoted):
+@pytest.mark.parametrize(
+    ("wanted_less", "hybrid", "quotes"),
+    [(1, False, 1), (0, False, 0), (1, True, 1)],
+    ids=["not created", "not started", "hybrid"],
+)
+def test_the_manager_s_error_goes_with_containers_that_it_did_not_create(
+    run_steps, tmp_path, wanted_less, hybrid, quotes
+):
     class Stuck(Warren):
         def schedule(self, _looks):
             for service in self.services.values():
@@ -184,9 +190,11 @@ def test_the_manager_s_error_goes_with_containers_that_it_did_not_create(run_ste
                     container.image, container.actual_state = service.image, "pending"
 
     run_steps(Stuck(), {"await_2": (await_containers, await_containers.Options(RUN_ID))})
-    resources = {"managers": [{"name": "manager-1", "log": {"first_error": "Failed to schedule service"}}]}
+    groups = [{"first": "Failed to stop container", "defect": "stop-reports"}, {"first": "Failed to schedule service"}]
+    log = {"first_error": groups[0]["first"], "error_groups": groups}
+    resources = {"managers": [{"name": "worker-1" if hybrid else "manager-1", "hybrid": hybrid, "log": log}]}
     found = history_of("containers-running", tmp_path, {"resources": resources})
-    assert any("Failed to schedule service" in text for text in texts(found.whole)) == is_quoted
+    assert sum("Failed to schedule service" in text for text in texts(found.whole)) == quotes
 
 
 def test_a_count_sums_up_many_ready_nodes_and_names_the_others():
