@@ -62,6 +62,12 @@ options:
       Private to the collection. Also remove the stopped containers of its C(images), except those in C(before).
     type: dict
     version_added: 0.6.0
+  _overdue:
+    description: Private to the collection. Those of O(ids) that Warren has had time to remove, and that need no wait.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.10.0
   _sockets:
     description: Private to the collection. The sockets of the containerds that the tested nodes use.
     type: list

@@ -50,7 +50,7 @@ measurements:
     - C(before) is the total number of replicas before the change, and C(desired) is the requested total. C(running) is
       the number of replicas that were available at the end.
     - C(retired) counts the old containers that Warren marked for shutdown because of the change. C(not_stopped) counts
-      the retired containers that were still reported as running after O(stop_timeout).
+      the retired containers that were still reported as running after O(stop_timeout). It is null if that is 0.
     - C(fewest_available) is the lowest number of available replicas that any service had, and C(most_unavailable) is
       the highest number of replicas that any service lacked at one time. C(downtime) is the longest time that a service
       had no available replica. C(services_down) counts the services that had no available replica at some time.

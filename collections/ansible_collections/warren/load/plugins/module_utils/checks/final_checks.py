@@ -160,6 +160,15 @@ class FinalChecks:
                 await reporter.pause(min(seconds_left, FOLLOW_INTERVAL))
         return {name: retirement for name, retirement in retired.items() if retirement["due"] <= time.time()}
 
+    async def unreported_stops(self, retired_ids: Collection[str]) -> retirements.Unreported | None:
+        """Return the retired containers that Warren still lists as running, or None if it does not answer."""
+        try:
+            records = await Observer(self._cluster, time_left=self._reporter.time_left).containers()
+        except WarrenError:
+            return None
+        running_ids = {record.id for record in records if record.actual_state == "running"}
+        return retirements.Unreported(at=time.time(), ids=sorted(running_ids.intersection(retired_ids)))
+
     def reported_running(self, *, hollow: bool) -> reported.Reported:
         """Return when Warren last reported each of the run's containers as running. Call after before_deletes()."""
         events = read_intact(self._reporter.journal.path, Tally())

@@ -27,6 +27,13 @@ class Retired(t.TypedDict):
     due: float
 
 
+class Unreported(t.TypedDict):
+    """The retired containers that Warren still listed as running at the Unix time ``at``, after they were due."""
+
+    at: float
+    ids: list[str]
+
+
 def retired(
     history: History,
     active_ids: Collection[str],

@@ -212,13 +212,13 @@ def try_container(address: str, image: str) -> None:
             remove(address, [TRIAL_ID])
 
 
-def wait_for_removal(address: str, ids: Iterable[str], stall_timeout: float) -> dict[str, str]:
+def wait_for_removal(address: str, ids: Iterable[str], stall_timeout: float, overdue: Iterable[str] = ()) -> dict[str, str]:
     """Wait for Warren to remove the containers, and return the state of each one that remains, by id.
 
-    Gives up only after ``stall_timeout`` seconds without progress, so a slow host gets as long as it needs. Raises
-    ContainerdError.
+    Gives up only after ``stall_timeout`` seconds without progress, so a slow host gets as long as it needs. Does not
+    wait for the ``overdue`` ones, which have had their time. Raises ContainerdError.
     """
-    container_ids = set(ids)
+    container_ids, overdue_ids = set(ids), set(overdue)
     if stall_timeout:
         _await_pulls(address, container_ids)
     seen_states: set[tuple[str, str | None]] = set()
@@ -231,7 +231,7 @@ def wait_for_removal(address: str, ids: Iterable[str], stall_timeout: float) -> 
         if states - seen_states:  # only a container state not seen before counts as progress
             seen_states |= states
             last_progress = time.monotonic()
-        if not remaining or time.monotonic() >= last_progress + stall_timeout:
+        if remaining.keys() <= overdue_ids or time.monotonic() >= last_progress + stall_timeout:
             return remaining
         time.sleep(POLL_INTERVAL)
 

@@ -31,6 +31,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "patience": {"type": "float", "default": 0.0},
     "_try": {"type": "str"},
     "_strays": {"type": "dict"},
+    "_overdue": {"type": "list", "elements": "str", "default": []},
     "_sockets": {"type": "list", "elements": "str", "default": []},
 }
 REQUIRED_IF = [("orphans", True, ["known"])]
@@ -47,6 +48,7 @@ class _Params(t.TypedDict):
     orphans: bool
     patience: float
     _strays: dict[str, list[str]] | None
+    _overdue: list[str]
 
 
 class _Result(t.TypedDict):
@@ -70,7 +72,7 @@ def clean(params: _Params, check_mode: bool, address: str = "") -> _Result:
         containerd.container_states(
             address, containerd.TEARDOWN_TIMEOUT, unreadable.callback_for(containerd.LIST_OUTPUT_LABEL)
         )
-    leftovers = containerd.wait_for_removal(address, ids, params["patience"])
+    leftovers = containerd.wait_for_removal(address, ids, params["patience"], params.get("_overdue") or ())
     if strays := params.get("_strays"):
         new_ids = containerd.containers_of(address, strays["images"]).difference(strays["before"], leftovers)
         states_now = containerd.states_with_orphans(address) if new_ids else {}

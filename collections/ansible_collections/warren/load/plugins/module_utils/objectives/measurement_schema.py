@@ -216,6 +216,7 @@ _ROLLOUT: dict[str, Shape] = {
     **dict.fromkeys(("services", "unconverged", "services_down"), Leaf("services")),
     "cpu_shortage": Leaf(),
     **dict.fromkeys(("before", "desired", "running", "updated", "retired", "not_stopped"), Leaf("containers")),
+    "stops_checked": Leaf("s"),
     **dict.fromkeys(("fewest_available", "most_unavailable"), Leaf("containers")),
     **dict.fromkeys(("time", "downtime", "resolution", "duration"), Leaf("s")),
     "refused": Leaf("calls"),

@@ -181,9 +181,9 @@ async def _inspect(
         await checks.before_deletes(cleanup.services.values(), cleanup.containers_left.values(), cleanup.foreign)
         await checks.compare_managers(options.run_id)
         if options.stop_timeout:
-            reporter.returned["_retired"] = await checks.wait_for_stops(
-                cleanup.services.values(), options.stop_timeout, options.run_id
-            )
+            retired = await checks.wait_for_stops(cleanup.services.values(), options.stop_timeout, options.run_id)
+            reporter.returned["_retired"] = retired
+            reporter.returned["_unreported"] = await checks.unreported_stops(retired) if retired else None
     if options.tell_containers:
         reporter.returned["containers"] = _container_history(cleanup, reporter, checks)
     if _takes_measurements(options):

@@ -122,7 +122,8 @@ class Rollout:
     ) -> dict[str, t.Any]:
         """Send the requests, poll until the services converge, and return the measurements.
 
-        After convergence, wait up to ``stop_timeout`` seconds for the old containers to stop.
+        After convergence, wait up to ``stop_timeout`` seconds for the old containers to stop. If that is 0, it is unknown
+        how many did not stop, and their ids are returned as ``_stopping`` for a later check.
         """
         for target in targets:
             target.start(self._records[target.id])
@@ -145,6 +146,8 @@ class Rollout:
         duration = time.monotonic() - self._origin
         await writes.finish(targets, self._observer)
         await baseline.compare(self._observer, self._reporter)
+        if not stop_timeout:
+            self._reporter.returned["_stopping"] = sorted(name for target in targets for name in target.retired)
         return {
             "services": len(targets),
             "before": sum(target.before for target in targets),
@@ -159,7 +162,7 @@ class Rollout:
             "time": time_to_converge(targets, max(0.0, self._polled_at - self._origin)),
             **availability(targets),
             "retired": sum(len(target.retired) for target in targets),
-            "not_stopped": sum(target.stopping for target in targets),
+            "not_stopped": sum(target.stopping for target in targets) if stop_timeout else None,
             "resolution": number(self._resolution, "s"),
             "started": started,
             "duration": duration,
@@ -201,7 +204,7 @@ class Rollout:
                 reason = reporter.stopped() or self._retries.gone() or self._stall_reason()
                 waited = time.monotonic() - self._origin - max(converged_times, default=0.0)
                 stop_polling = bool(reason) or (
-                    all_converged and (waited > stop_timeout or not any(target.stopping for target in targets))
+                    all_converged and (waited >= stop_timeout or not any(target.stopping for target in targets))
                 )
                 desired, running, _updated, stopping, _fewest = _totals(targets)
                 text = (

@@ -46,7 +46,9 @@ class Options:
 
     def __post_init__(self) -> None:
         check_run_id(self.run_id)
-        check_positive(interval=self.interval, stop_timeout=self.stop_timeout)
+        check_positive(interval=self.interval)
+        if not self.stop_timeout >= 0:
+            raise ValueError(f"stop_timeout: {self.stop_timeout} must be 0 or more")
         try:
             target_replicas(self.to, 1, 1)
         except ValueError as error:

@@ -105,13 +105,14 @@ def not_stopped(evidence: Evidence) -> Iterator[Finding]:
             because = "Hollow workers did stop them, but forgot to report it."
     for key, step in rollouts(evidence.measurements).items():
         if step["not_stopped"] and not step["unconverged"]:
+            checked_after = value_at(step, "stops_checked") or require(step, "duration")
             yield Finding(
                 f"not-stopped-{key}",
                 severity,
                 f"In the step `{key}`, {step['not_stopped']} of the "
                 f"{pluralize(int(require(step, 'retired')), 'container')} "
                 "that Warren marked for shutdown were still recorded as running "
-                f"{number(require(step, 'duration') - require(step, 'time'))} s after the services had converged",
+                f"{number(checked_after - require(step, 'time'))} s after the services had converged",
                 because,
             )
 

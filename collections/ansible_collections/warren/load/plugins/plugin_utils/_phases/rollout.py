@@ -111,7 +111,7 @@ class Rollout(Phase, abc.ABC):
 
 def max_stop_seconds(options: Options) -> float:
     """Return how long a step waits for the old containers to stop. A worker may never report that they did."""
-    return stop_timeout(timing.speed_up(options))
+    return 0.0 if options["step"].get("defers_stops") else stop_timeout(timing.speed_up(options))
 
 
 def stop_timeout(speed_up: float) -> float:

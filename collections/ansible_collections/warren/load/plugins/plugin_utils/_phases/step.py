@@ -49,6 +49,7 @@ class Step(StepOutline):
     probes: bool  # whether the step may create extra one-replica services to time the scheduler
     fault: t.NotRequired[FaultSteps]  # only in the steps of a fault
     beside_fault: t.NotRequired[bool]  # whether a fault runs at the same time as this other step
+    defers_stops: t.NotRequired[bool]  # whether a rollout leaves the wait for its old containers to the cleanup
 
 
 class ObjectiveRow(t.TypedDict, total=False):

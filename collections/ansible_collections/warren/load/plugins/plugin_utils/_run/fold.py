@@ -83,7 +83,7 @@ def fold(
     observations = observations or Observations()
     samplers = list(own_kills.without_own_kills(observations.samplers, observations.removed))
     observations = dataclasses.replace(observations, samplers=samplers)
-    records = fault_episodes.without_aftermath(steps, records)
+    records = stops.with_deferred_stops(fault_episodes.without_aftermath(steps, records))
     results = by_phase(steps, records)
     measurements: Measurements = {
         name: result["measurements"] for name, result in results.items() if "measurements" in result

@@ -9,9 +9,12 @@ If one of these stages fails on a host, that host's metrics are missing, but the
 from __future__ import annotations
 
 import posixpath
+import time
 from collections.abc import Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.api.images import fingerprint
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import FORGOTTEN_CONTAINERS
+from ansible_collections.warren.load.plugins.module_utils.api.timers import RECONCILER_TICK
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Process, Profiler, Sampler
@@ -233,8 +236,19 @@ def _container_removal(run: Run, name: str) -> Call | None:
         return None
     ids = [container_id for service in cleanup["containers"]["services"] for container_id in service["ids"]]
     arguments = {"ids": ids, "patience": run.variables.get("load_stop_time"), "_sockets": sockets_on(run, name)}
+    arguments |= {"_strays": _strays(run, name), "_overdue": _overdue(run) or None}
     # With keep_left enabled, run the module in check mode, which counts the containers but removes none.
-    return Call("containers", {**arguments, "_strays": _strays(run, name)}, check_mode=run.settings["keep_left"])
+    return Call("containers", arguments, check_mode=run.settings["keep_left"])
+
+
+def _overdue(run: Run) -> list[str]:
+    """Return the killed containers that Warren listed as ended so long ago that it has had time to remove them."""
+    containers = run.state.cleanup["containers"]
+    if FORGOTTEN_CONTAINERS.id in run.settings["fixed"] or not containers.get("killed"):
+        return []
+    cutoff = run.clocks.from_controller(time.time()) - RECONCILER_TICK - run.variables.get("load_stop_time")
+    ended_at = containers["records"]["ended"]
+    return [container for container in containers["killed"] if ended_at.get(container, cutoff) < cutoff]
 
 
 def _strays(run: Run, name: str) -> dict[str, list[str]] | None:

@@ -255,6 +255,8 @@ def _stop_reports(run: Run) -> Sighting | None:
         return None
     unreported = retired = 0
     for rollout in rollouts(run.measurements).values() if run.total("retired.observed") else ():
+        if rollout.get("not_stopped") is None:
+            continue
         step = run._replace(measurements=rollout)
         # The stops of an unfinished service may still be on their way.
         pending = math.ceil(step.total("before") * step.total("unconverged") / max(1, step.total("services")))

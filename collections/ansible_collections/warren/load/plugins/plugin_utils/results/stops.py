@@ -16,8 +16,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import EARLY_STOPS, FORGOTTEN_CONTAINERS
 
 from .container_records import Watch
-from .measurement import require, text_at, tree_at, value_at
-from .model import Measurements
+from .measurement import require, text_at, texts_at, tree_at, value_at
+from .model import Measurements, Record
 from .process_figures import worker_rows
 
 
@@ -63,6 +63,23 @@ def retired_metrics(
         metrics["container"] = name
         metrics["example"] = f"{name} of {service} on {node}"
     return metrics
+
+
+def with_deferred_stops(records: Mapping[str, Record]) -> dict[str, Record]:
+    """Complete the records of the rollouts that did not wait for their old containers, from the cleanup's last poll."""
+    cleanup = next((record for record in records.values() if record.get("_unreported")), None)
+    return {key: _with_stops(record, cleanup) if cleanup else record for key, record in records.items()}
+
+
+def _with_stops(rollout: Record, cleanup: Record) -> Record:
+    stopping_ids = set(texts_at(rollout, "_stopping"))
+    if not stopping_ids.intersection(tree_at(cleanup, "_retired")):  # none had all its time to stop
+        return rollout
+    stops = {
+        "not_stopped": len(stopping_ids.intersection(texts_at(cleanup, "_unreported.ids"))),
+        "stops_checked": require(cleanup, "_unreported.at") - require(rollout, "measurements.started"),
+    }
+    return rollout | {"measurements": rollout["measurements"] | stops}
 
 
 def _lives(result: Measurements) -> Iterator[tuple[str, float | None, float | None]]:

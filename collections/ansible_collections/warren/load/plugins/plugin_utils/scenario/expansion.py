@@ -25,7 +25,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.values import
 
 from . import fault_steps, power_steps
 from .fault_steps import Planned
-from .scenario_files import MOST_STEPS, ROUNDS, Entry, Scenario, ScenarioError, built_in, suggest
+from .scenario_files import AWAIT_STOPS, MOST_STEPS, ROUNDS, Entry, Scenario, ScenarioError, built_in, suggest
 
 TIMEOUT = 600.0  # default timeout in seconds for a step that runs the user's own tasks
 
@@ -62,6 +62,8 @@ def expand(scenario: Scenario, settings: Settings, derive: Derive | None = None)
     for entry, anchor, fault in order:
         rounds_so_far[entry.id] += 1
         step = _step(scenario, entry, rounds_so_far[entry.id], rounds[entry.id])
+        if not entry.source.get(AWAIT_STOPS, True):
+            step["defers_stops"] = True
         if fault:
             step["fault"] = expander.fault_steps(fault)
         if anchor:

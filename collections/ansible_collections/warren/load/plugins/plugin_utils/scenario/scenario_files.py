@@ -24,10 +24,13 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES,
 from ansible_collections.warren.load.plugins.plugin_utils.settings import declarations, objectives_file, user_yaml
 
 BUILT_IN = Path(COLLECTION, "roles/load/files/scenarios")
+PARTS = Path(COLLECTION, "roles/load/files/qualify")  # only these scenarios may use private keys and phases
 DEFAULT = "load"
 ROUNDS = "rounds"  # `repeat: rounds` in a scenario file means "repeat warren_load_rounds times"
 KEYS = ("name", "description", "judge_as", "settings", "steps", "objectives")
 STEP_KEYS = ("id", "phase", "tasks", "with", "timeout", "repeat", "beside")
+# If this private key of a resize is false, later steps run while the old containers stop, and the cleanup checks them.
+AWAIT_STOPS = "_await_stops"
 NAME = re.compile(r"[a-z0-9][a-z0-9_-]{0,39}")
 # A step id must be a JMESPath identifier. It has no hyphens, so it cannot clash with a round's key, such as "await-2".
 STEP_ID = re.compile(r"[a-z][a-z0-9_]{0,23}")
@@ -78,6 +81,11 @@ class Scenario:
     settings: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     steps: list[Entry] = dataclasses.field(default_factory=list)
     objectives: list[dict[str, t.Any]] = dataclasses.field(default_factory=list)
+
+    @property
+    def is_part(self) -> bool:
+        """Whether it is a part of qualify.yml."""
+        return Path(self.path).parent == PARTS
 
     def place(self, container: object, key: object = None) -> str:
         """Return "<file>, line <n>" for a YAML mapping or list, or for its item ``key``."""
@@ -208,7 +216,7 @@ def _group(scenario: Scenario, item: dict[str, object], depth: int) -> Entry:
 
 
 def _step(scenario: Scenario, item: dict[str, object]) -> Entry:
-    _check_keys(scenario, item, STEP_KEYS, "a step")
+    _check_keys(scenario, item, (*STEP_KEYS, AWAIT_STOPS) if scenario.is_part else STEP_KEYS, "a step")
     _check_repeat(scenario, item)
     phase, tasks, _beside = (_text(scenario, item, key) for key in ("phase", "tasks", "beside"))
     phase, step_settings = phase.lower(), _mapping(scenario, item, "with")
