@@ -15,7 +15,7 @@ ROOT = Path(__file__).resolve().parent.parent
 sys.path.insert(0, str(ROOT / "collections"))
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCENARIOS
-from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASE_OF_MODULE, PHASES
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASE_OF_MODULE, PUBLIC_PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import scenario_files
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import PASS_THROUGH
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SETTINGS
@@ -63,7 +63,7 @@ def schema() -> Schema:
         mapping(
             {"phase": {"const": name, "description": phase.title}, "with": settings(phase.settings), **shared}, "phase"
         )
-        for name, phase in PHASES.items()
+        for name, phase in PUBLIC_PHASES.items()
     ]
     tasks = {
         "tasks": text("An Ansible task file, relative to this file."),

@@ -14,6 +14,7 @@ action_groups:
     # The modules of the phases, by `make format`
     - _delete
     - _replacements
+    - _unstartable
     - audit_writes
     - await_containers
     - capacity
@@ -34,6 +35,7 @@ plugin_routing:
     # The action of the phases, by `make format`
     _delete: {action_plugin: warren.load._phase}
     _replacements: {action_plugin: warren.load._phase}
+    _unstartable: {action_plugin: warren.load._phase}
     audit_writes: {action_plugin: warren.load._phase}
     await_containers: {action_plugin: warren.load._phase}
     capacity: {action_plugin: warren.load._phase}
@@ -54,6 +56,7 @@ plugin_routing:
     _joined: {action_plugin: warren.load._framed}
     _kill_containers: {action_plugin: warren.load._framed}
     _kill_step: {action_plugin: warren.load._framed}
+    _remove_images: {action_plugin: warren.load._framed}
     _remove_nodes: {action_plugin: warren.load._framed}
     _round_host: {action_plugin: warren.load._framed}
     _victims: {action_plugin: warren.load._framed}

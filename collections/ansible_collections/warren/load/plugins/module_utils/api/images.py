@@ -8,6 +8,13 @@ from __future__ import annotations
 
 import hashlib
 
+CREATION, START = "creation", "start"
+# The images of the sandbox's registry that can be pulled but cannot run, by the point at which a container fails.
+UNSTARTABLE = {
+    CREATION: "127.0.0.1:5000/wl-unstartable/unknown-user:latest",
+    START: "127.0.0.1:5000/wl-unstartable/missing-command:latest",
+}
+
 
 def image_name_error(image: str, setting: str = "warren_load_image") -> str:
     """Check that ``image`` is a fully qualified image name. Return an error message if it is not, or else "".

@@ -17,6 +17,7 @@ _SERVICE = re.compile(rf"{PREFIX}({_RUN_ID})-(?:[0-9]{{4,}}-)?([0-9]{{4,}})")
 _CLAIM = re.compile(rf"{PREFIX}({_RUN_ID})-claim")
 _PROBE = re.compile(rf"{PREFIX}({_RUN_ID})-probe-[0-9]{{4,}}")
 _FAILING = re.compile(rf"{PREFIX}({_RUN_ID})-failing-[0-9]{{4,}}")
+_UNSTARTABLE = re.compile(rf"{PREFIX}({_RUN_ID})-unstartable-[0-9]{{4,}}")
 _CANARY = re.compile(rf"{PREFIX}({_RUN_ID})-canary-[0-9a-f]{{12}}")
 _NODE = re.compile(rf"x{PREFIX}({_RUN_ID})-[0-9]+")
 
@@ -86,6 +87,17 @@ def run_id_of_failing(name: str) -> str | None:
     return match.group(1) if match else None
 
 
+def unstartable_name(run_id: str, index: int) -> str:
+    """Return the name of a service whose image cannot run, such as ``wl-20261123-120102-4f1a-unstartable-0001``."""
+    return f"{PREFIX}{run_id}-unstartable-{index:04d}"
+
+
+def run_id_of_unstartable(name: str) -> str | None:
+    """Return the run id from a name built by unstartable_name(), or None for any other service name."""
+    match = _UNSTARTABLE.fullmatch(name)
+    return match.group(1) if match else None
+
+
 def new_canary_name(run_id: str) -> str:
     """Return an unused name for a canary, such as ``wl-20261123-120102-4f1a-canary-9c1e07b2d4aa``.
 
@@ -116,7 +128,13 @@ def run_id_of_node(node_id: str) -> str | None:
 
 def owning_run(name: str) -> str | None:
     """Return the id of the run that created the service ``name``, or None if no run did or it is a claim."""
-    return run_id_of(name) or run_id_of_probe(name) or run_id_of_failing(name) or run_id_of_canary(name)
+    return (
+        run_id_of(name)
+        or run_id_of_probe(name)
+        or run_id_of_failing(name)
+        or run_id_of_canary(name)
+        or run_id_of_unstartable(name)
+    )
 
 
 def is_foreign(name: str) -> bool:

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of_unstartable
 from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import PURGE_MARK
 
 if t.TYPE_CHECKING:
@@ -35,6 +36,8 @@ def must_stay(item: object) -> bool:
 
 def is_revivable(item: object) -> bool:
     """Return whether an item's return would count as `revived-records`. Our own purge can restore a record too."""
+    if run_id_of_unstartable(getattr(item, "service_name", "")):  # no other check may depend on these
+        return False
     return not must_stay(item) and getattr(item, "runtime_container_id", "") != PURGE_MARK
 
 

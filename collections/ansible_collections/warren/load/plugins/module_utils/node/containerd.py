@@ -212,7 +212,9 @@ def try_container(address: str, image: str) -> None:
             remove(address, [TRIAL_ID])
 
 
-def wait_for_removal(address: str, ids: Iterable[str], stall_timeout: float, overdue: Iterable[str] = ()) -> dict[str, str]:
+def wait_for_removal(
+    address: str, ids: Iterable[str], stall_timeout: float, overdue: Iterable[str] = ()
+) -> dict[str, str]:
     """Wait for Warren to remove the containers, and return the state of each one that remains, by id.
 
     Gives up only after ``stall_timeout`` seconds without progress, so a slow host gets as long as it needs. Does not
@@ -276,6 +278,27 @@ def remove(address: str, ids: Iterable[str]) -> set[str]:
     if remaining and failure:
         raise failure
     return remaining | _kill_shims(all_ids - remaining)
+
+
+def remove_containers_of(address: str, images: Iterable[str]) -> dict[str, str]:
+    """Remove the containers of the images, and return the state that each had, by id. Raises ContainerdError."""
+    ids = containers_of(address, images)
+    states = {container: state for container, state in container_states(address).items() if container in ids}
+    if remaining := remove(address, ids):
+        raise ContainerdError(f"the container {min(remaining)} could not be removed")
+    return states
+
+
+def remove_images(address: str, images: list[str]) -> list[str]:
+    """Remove those of the images that containerd has, and return them. Raises ContainerdError.
+
+    This runs the garbage collector, which also removes the snapshots of containers whose creation failed.
+    """
+    missing = missing_images(address, images)
+    pulled = [image for image in images if image not in missing]
+    if pulled:
+        run_ctr(address, "images", "remove", "--sync", *pulled)
+    return pulled
 
 
 def _kill_shims(ids: set[str]) -> set[str]:

@@ -65,7 +65,7 @@ class Cause(t.NamedTuple):
 _NEED_THE_API = ("calls", "reads", "creates", "containers", "cleanup", "refusals")
 _NEED_WORKERS = (
     *("containers-running", "containers-stable", "containers-stopped", "containers-died", "containerd-answers"),
-    *("containers-noticed", "containers-replaced", "side-effects"),
+    *("containers-noticed", "containers-replaced", "start-failures", "side-effects"),
     *("start-p99", "load-held", "replicas-missing", "replicas-restored", "workers-back", "worker-spread"),
     *("rollout", "capacity", "no-leftover", "left-on-hosts", "leaked-containers", "leaked-records", "failed-records"),
 )

@@ -34,6 +34,7 @@ PHASE_FAMILIES = {
     "rolling_update": "rollout",
     "delete": "cleanup",
     "kill_containers": "containers",
+    "unstartable": "containers",
     "probe": "failover",
     "recovery": "workers",
     "cleanup": "cleanup",

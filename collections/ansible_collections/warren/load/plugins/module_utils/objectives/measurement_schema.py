@@ -685,6 +685,23 @@ MEASUREMENTS = Fields(
                 "started": Leaf(),
             }
         ),
+        "unstartable": Fields(
+            {
+                **dict.fromkeys(("reported", "overdue"), Leaf("containers")),
+                **dict.fromkeys(("timeout", "longest", "duration"), Leaf("s")),
+                **dict.fromkeys(("container_ids", "service_ids", "service_names", "untested"), Items(Leaf())),
+                "containers": Items(
+                    Fields(
+                        {
+                            **dict.fromkeys(("id", "fails_at", "node", "state", "outcome", "containerd"), Leaf()),
+                            "listed_for": Leaf("s"),
+                            "errors": Items(Leaf()),
+                        }
+                    )
+                ),
+                **dict.fromkeys(("finished", "started"), Leaf()),
+            }
+        ),
         "settle": Fields(
             {
                 "seconds": Leaf("s"),

@@ -122,8 +122,8 @@ class Rollout:
     ) -> dict[str, t.Any]:
         """Send the requests, poll until the services converge, and return the measurements.
 
-        After convergence, wait up to ``stop_timeout`` seconds for the old containers to stop. If that is 0, it is unknown
-        how many did not stop, and their ids are returned as ``_stopping`` for a later check.
+        After convergence, wait up to ``stop_timeout`` seconds for the old containers to stop. If that is 0, their
+        ids are returned as ``_stopping`` instead, for a later check.
         """
         for target in targets:
             target.start(self._records[target.id])

@@ -35,6 +35,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
     run_id_of_canary,
     run_id_of_claim,
     run_id_of_probe,
+    run_id_of_unstartable,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
@@ -292,7 +293,9 @@ class Cleanup:
             self._record_step(record_id, GONE)
         for record_id in retired:
             self._record_step(record_id, STOPPING)
-        self._recorder.take(self.containers_left.values())
+        self._recorder.take(
+            record for record in self.containers_left.values() if not run_id_of_unstartable(record.service_name)
+        )
 
     async def _find_unlisted(self, listed_ids: set[str]) -> list[ServiceRecord]:
         """Use GetService to find services whose create was acknowledged but that never appeared in a list reply."""
@@ -324,13 +327,9 @@ class Cleanup:
 
     @property
     def probes(self) -> set[str]:
-        """The ids of all probe services and canaries seen so far, and of their container records."""
-        services = {
-            service.id
-            for service in self.services.values()
-            if run_id_of_probe(service.name) or run_id_of_canary(service.name)
-        }
-        return services | {record.id for record in self.containers.values() if run_id_of_probe(record.service_name)}
+        """The ids of all services seen so far that are not part of the load, and of their container records."""
+        services = {service.id for service in self.services.values() if _is_auxiliary(service.name)}
+        return services | {record.id for record in self.containers.values() if _is_auxiliary(record.service_name)}
 
     @property
     def undeletable(self) -> set[str]:
@@ -527,6 +526,10 @@ class Cleanup:
         if racing:
             return max(RACE_POLL_INTERVAL, self._observer.last_time) * jitter
         return max(min(self._options.interval, FAST_POLL_INTERVAL) * jitter, min(low_load_interval, HEARTBEAT / 2))
+
+
+def _is_auxiliary(service_name: str) -> bool:
+    return any(run_of(service_name) for run_of in (run_id_of_probe, run_id_of_canary, run_id_of_unstartable))
 
 
 def next_report(record: ContainerRecord) -> t.Any:

@@ -27,7 +27,21 @@ from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence impo
     Rule,
 )
 
-from . import calls, cleanup, containers, crash, creates, failover, leaks, replies, resources, rollout, workers, writes
+from . import (
+    calls,
+    cleanup,
+    containers,
+    crash,
+    creates,
+    failover,
+    leaks,
+    replies,
+    resources,
+    rollout,
+    unstartable,
+    workers,
+    writes,
+)
 
 SEVERITIES = ("problem", "warning", "note")  # a failure, a caveat about the numbers, and plain information
 
@@ -107,6 +121,8 @@ RULES: tuple[Rule, ...] = (
     containers.unreplaced,
     containers.misreported_exits,
     containers.untested_exit,
+    unstartable.unreported_failures,
+    unstartable.untested_failures,
     cleanup.containers_left,
     workers.heartbeats,
     replies.wrong_replies,

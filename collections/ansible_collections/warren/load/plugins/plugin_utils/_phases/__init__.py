@@ -29,6 +29,7 @@ from .rolling_update import RollingUpdate
 from .scale import Resize
 from .settle import Settle
 from .throughput import Throughput
+from .unstartable import Unstartable
 from .user_tasks import UserTasks
 
 # The phases are listed in the order of their sections in a report.
@@ -44,6 +45,7 @@ PHASES: dict[str, Phase] = {
         RollingUpdate(),
         Delete(),
         KillContainers(),
+        Unstartable(),
         Hold(),
         Settle(),
         Footprint(),
@@ -53,6 +55,7 @@ PHASES: dict[str, Phase] = {
         WriteCheck(),
     )
 }
+PUBLIC_PHASES = {name: phase for name, phase in PHASES.items() if not phase.private}
 PHASE_OF_MODULE = {phase.module: name for name, phase in PHASES.items() if phase.module}
 USER_TASKS = UserTasks()
 TASKS = USER_TASKS.name

@@ -47,6 +47,8 @@ class Phase:
     module = ""
     tasks = ""
     """A task file of role load, for a phase that needs other hosts than the generator."""
+    private = False
+    """Whether only the parts of qualify.yml may use it."""
 
     # Options
 
@@ -104,6 +106,10 @@ class Phase:
     """Whether the load changes while the step runs."""
     exclusive = False
     """Whether other steps must leave the services unchanged while this step runs."""
+
+    def is_possible(self, settings: Settings) -> bool:
+        """Return whether the run has what the phase needs. Otherwise a step beside another one is left out."""
+        return True
 
     def covers(self, load: Load) -> list[Batch]:
         """Return the batches of services that the step works on."""

@@ -41,7 +41,7 @@ def create(run: Run, host: Host) -> Result:
     """Create the hosts, and the image that their containers run."""
     settings, network = run.settings, run.settings["_network"]
     if network["exists"] and not network["running"]:  # what a reboot or a failed start has left
-        _remove_network(run, host)
+        remove(run, host)
     if (image := _image(run)) == Path(settings["image_archive"]) and not (image.exists() or run.check_mode):
         try:
             state_folder.make(str(image.parent))

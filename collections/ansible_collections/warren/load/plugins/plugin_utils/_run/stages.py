@@ -33,6 +33,7 @@ from . import (
     start_blame,
     steps,
     survey,
+    unstartable,
     watch,
     worker_hosts,
 )
@@ -160,6 +161,7 @@ STEP_STAGES: dict[str, Callable[[Run, Host, Step], Result | None]] = {
     "finish_faults": faults.finish,
     "choose_victims": kills.choose,
     "await_replacements": kills.await_replacements,
+    "watch_unstartable": unstartable.watch,
     "finish_task_file": steps.finish_task_file,
     "join_step": steps.join,
 }
@@ -169,6 +171,7 @@ HOST_STAGES: dict[str, Callable[[Run, Host, str], None]] = {
     "watch": watch.watch,
     "ask_worker": steps.ask_worker,
     "kill_victims": kills.kill,
+    "remove_unstartable": unstartable.remove,
     "request_capture": capture_requests.request_capture,
     "signal_steady_load": capture_requests.signal_steady_load,
     "collect": collect,

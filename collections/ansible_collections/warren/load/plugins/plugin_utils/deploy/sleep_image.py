@@ -13,16 +13,18 @@ import shutil
 import tarfile
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.module_utils.api.images import CREATION, START, UNSTARTABLE
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
 from ansible_collections.warren.load.plugins.module_utils.node import commands, programs
 
 # The first process of a container gets only the signals that it handles. Like the image `pause`, exit on SIGTERM.
 COMMAND = "trap 'exit 0' TERM INT; sleep 2147483647 & wait"
+MISSING_COMMAND, UNKNOWN_USER = "/bin/no-such-command", "no-such-user"
 _LIBRARY = re.compile(r"(/\S+) \(0x")
 
 
 def write(path: Path) -> None:
-    """Write the image in the format of `docker save`. Raises OSError."""
+    """Write the image, and two variants of it that cannot run, in the format of `docker save`. Raises OSError."""
     files: dict[str, bytes] = {}
     for name in ("sh", "sleep"):
         program = shutil.which(name, path="/bin:/usr/bin") or shutil.which(name) or f"/bin/{name}"
@@ -30,21 +32,25 @@ def write(path: Path) -> None:
         for library in _LIBRARY.findall(commands.output(["ldd", program])):
             files[library.lstrip("/")] = Path(library).read_bytes()
     folders = dict.fromkeys(f"/{Path(name).parent}" for name in files)
-    layer = _tar(files)
-    config = {
+    layer = _tar(files | {"etc/passwd": b"root:x:0:0::/:/bin/sh\n"})
+    environment = ["PATH=/bin", f"LD_LIBRARY_PATH={':'.join(folders)}"]
+    settings_by_name: dict[str, dict[str, object]] = {
+        "sleep:latest": {"Entrypoint": ["/bin/sh", "-c", COMMAND]},
+        # Its command is missing too, so that it cannot run on a worker that ignores the user.
+        UNSTARTABLE[CREATION].partition("/")[2]: {"Entrypoint": [MISSING_COMMAND], "User": UNKNOWN_USER},
+        UNSTARTABLE[START].partition("/")[2]: {"Entrypoint": [MISSING_COMMAND]},
+    }
+    common = {
         "architecture": programs.local_architecture(),
         "os": "linux",
-        "config": {
-            "Entrypoint": ["/bin/sh", "-c", COMMAND],
-            "Env": ["PATH=/bin", f"LD_LIBRARY_PATH={':'.join(folders)}"],
-        },
         "rootfs": {"type": "layers", "diff_ids": [f"sha256:{hashlib.sha256(layer).hexdigest()}"]},
     }
-    manifest = [{"Config": "config.json", "RepoTags": ["sleep:latest"], "Layers": ["layer.tar"]}]
-    documents = {"manifest.json": manifest, "config.json": config}
-    write_whole(
-        path, _tar({name: json.dumps(document).encode() for name, document in documents.items()} | {"layer.tar": layer})
-    )
+    members, manifest = {"layer.tar": layer}, []
+    for index, (name, settings) in enumerate(settings_by_name.items()):
+        config_file = f"config-{index}.json"
+        members[config_file] = json.dumps({**common, "config": {**settings, "Env": environment}}).encode()
+        manifest.append({"Config": config_file, "RepoTags": [name], "Layers": ["layer.tar"]})
+    write_whole(path, _tar({"manifest.json": json.dumps(manifest).encode(), **members}))
 
 
 def _tar(files: dict[str, bytes]) -> bytes:

@@ -98,10 +98,16 @@ def dead_containers(runs: Runs) -> str | None:
     return seconds and f"{total(runs, 'kill_containers.killed')} ended, replaced within {seconds}"
 
 
-def real_worker(runs: Runs) -> str:
+def life_cycle(runs: Runs) -> str:
     started, stopped = total(runs, "await.running"), total(runs, "retired.observed")
     exits = f"{total(runs, 'kill_containers.reported')} of {pluralize(total(runs, 'kill_containers.killed'), 'exit')}"
     return f"started {started}, stopped {stopped}, {exits} seen with the right state"
+
+
+def real_worker(runs: Runs) -> str:
+    if reported := total(runs, "unstartable.reported"):
+        return f"{life_cycle(runs)}, {pluralize(reported, 'failed start')} reported"
+    return f"{life_cycle(runs)}; failed starts not tested"
 
 
 def worker_memory(runs: Runs) -> str | None:

@@ -48,6 +48,8 @@ class Check(t.NamedTuple):
     unplanned: str = "its part was not planned"
     depends_on_worker: bool = False
     """Whether the build's own worker could fare otherwise than a hollow one, which no other row would show."""
+    proof_if_planned: tuple[str, ...] = ()
+    """Objectives that must pass too, if the part has them. ``describe`` says if it does not."""
 
 
 _WITHOUT_FAULT = (LOAD, SERVICES)
@@ -154,6 +156,7 @@ CHECKS = (
         figures.real_worker,
         counts=_LIFE_CYCLE,
         unplanned="no part had a real worker",
+        proof_if_planned=("start-failures",),
     ),
     Check(
         HYBRID,
@@ -161,7 +164,7 @@ CHECKS = (
         "A hybrid node starts, stops and reports containers",
         (HYBRID,),
         ("containers-running", "containers-stopped", "containers-noticed", "containers-replaced"),
-        figures.real_worker,
+        figures.life_cycle,
         counts=_LIFE_CYCLE,
         unplanned="no part had a hybrid node",
     ),

@@ -82,7 +82,10 @@ def _with_figures(row: Score, parts: Sequence[PartResult]) -> Score:
 
 
 def _is_evidence_for(judgement: Judgement, check: Check) -> bool:
-    return causes.objective_id(judgement) in check.proof or judgement.get("step") in check.steps
+    return (
+        causes.objective_id(judgement) in (*check.proof, *check.proof_if_planned)
+        or judgement.get("step") in check.steps
+    )
 
 
 def shown_defects(rows: Sequence[Score], parts: Sequence[PartResult]) -> list[str]:

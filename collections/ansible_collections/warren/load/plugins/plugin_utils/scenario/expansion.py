@@ -50,7 +50,8 @@ def expand(scenario: Scenario, settings: Settings, derive: Derive | None = None)
     expander = _StepSettings(scenario, settings, derive)
     order: list[Planned] = []
     for entry in _unrolled(scenario, scenario.steps, settings["rounds"] or 1):
-        order += _with_companions(scenario, entry, expander)
+        group = _with_companions(scenario, entry, expander)
+        order += (planned for planned in group if not planned.beside or _phase(planned.entry).is_possible(settings))
         if len(order) > MOST_STEPS:
             raise scenario.error(
                 entry.source, None, f"the scenario expands to more than {MOST_STEPS} steps: repeat less often."

@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCENARIOS
 from ansible_collections.warren.load.plugins.module_utils.spelling import correction
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
-from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, TASKS, USER_TASKS
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, PUBLIC_PHASES, TASKS, USER_TASKS
 from ansible_collections.warren.load.plugins.plugin_utils.settings import declarations, objectives_file, user_yaml
 
 BUILT_IN = Path(COLLECTION, "roles/load/files/scenarios")
@@ -221,14 +221,16 @@ def _step(scenario: Scenario, item: dict[str, object]) -> Entry:
     phase, tasks, _beside = (_text(scenario, item, key) for key in ("phase", "tasks", "beside"))
     phase, step_settings = phase.lower(), _mapping(scenario, item, "with")
     if bool(phase) == bool(tasks):
-        raise scenario.error(item, None, f"a step needs either `phase` ({', '.join(PHASES)}) or `tasks` (a task file).")
+        raise scenario.error(
+            item, None, f"a step needs either `phase` ({', '.join(PUBLIC_PHASES)}) or `tasks` (a task file)."
+        )
     if tasks:
         path = scenario.resolve_path(tasks)
         if not os.path.isfile(path):
             raise scenario.error(item, "tasks", f"{path} is not a file: give a path relative to the scenario file.")
         return Entry(item, _text(scenario, item, "id"), TASKS, path)
-    if phase not in PHASES:
-        raise scenario.error(item, "phase", f"there is no phase {phase!r}: {suggest(phase, PHASES)}")
+    if phase not in (PHASES if scenario.is_part else PUBLIC_PHASES):
+        raise scenario.error(item, "phase", f"there is no phase {phase!r}: {suggest(phase, PUBLIC_PHASES)}")
     if "timeout" in item:
         raise scenario.error(item, "timeout", "only a step with `tasks` has a timeout: remove `timeout`.")
     allowed = PHASES[phase].settings
@@ -257,7 +259,7 @@ def _assign_ids(scenario: Scenario) -> None:
     for step in (step for step in steps if step.id):
         if not STEP_ID.fullmatch(step.id):
             problem = "use at most 24 lower-case letters, digits and underscores, starting with a letter."
-        elif step.id in used_ids or step.id in RESERVED or (step.id in PHASES and step.id != step.phase):
+        elif step.id in used_ids or step.id in RESERVED or (step.id in PUBLIC_PHASES and step.id != step.phase):
             problem = "another step or phase has that name, so choose another one."
         else:
             used_ids.add(step.id)
@@ -266,7 +268,7 @@ def _assign_ids(scenario: Scenario) -> None:
     use_counts = Counter[str]()
     for step in (step for step in steps if not step.id):
         stem = re.sub(r"[^a-z0-9]+", "_", Path(step.tasks).stem.lower())[:20]
-        base = stem if STEP_ID.fullmatch(stem) and stem not in (*RESERVED, *PHASES) else step.phase
+        base = stem if STEP_ID.fullmatch(stem) and stem not in (*RESERVED, *PUBLIC_PHASES) else step.phase
         while not step.id or step.id in used_ids:
             use_counts[base] += 1
             step.id = base if use_counts[base] == 1 else f"{base}_{use_counts[base]}"

@@ -64,6 +64,7 @@ ATTACHMENT_MARKS = {"vnd.docker.reference.type", "io.containerd.manifest.subject
 # What Docker and Podman put before a short name, in order of precedence.
 IMPLIED_PREFIXES = ("", "localhost/", "docker.io/library/", "docker.io/")
 UPDATE_SUFFIX = "-next"  # a rolling update adds this to a tag, or removes it, to give the same image a new name
+UNSTARTABLE_PREFIX = "wl-unstartable/"  # these images of the sandbox stand for no other, and no other for them
 
 Descriptor = dict[str, Any]
 
@@ -141,13 +142,15 @@ class Images:
 
     def _digest_of_tag(self, repository: str, reference: str) -> str:
         full_name = f"{repository}:{reference}"
+        if repository.startswith(UNSTARTABLE_PREFIX):
+            return self.names.get(full_name, "")
         candidates = (
             *([prefix + full_name] for prefix in IMPLIED_PREFIXES),
             [re.sub(r"^(docker\.io/)?(library/)?", "", full_name)],  # as Docker lists its own names
             [name for name in self.names if name.partition("/")[2] == full_name and re.match(r"[^/]*[.:]", name)],
             [name for name in self.names if name.endswith(f"/{full_name}")],
             [reference],  # an OCI layout may name its images by tag alone
-            self.names,
+            [name for name in self.names if not name.startswith(UNSTARTABLE_PREFIX)],
         )
         for names in candidates:
             if digests := {self.names[name] for name in names if name in self.names}:

@@ -709,6 +709,25 @@
   marks: [hollow]
   if_missing: no killed container was listed as ended
 
+- id: start-failures
+  label: Failed starts hidden
+  family: containers
+  topic: failed start
+  traits: [of-worker]
+  folded: true
+  if_missed: "Warren kept listing {value} that could not start as pending or running"
+  sentence: Warren soon stops listing a container that cannot start as pending or running.
+  junit_name: Warren notices that a container cannot start.
+  source: "Warren's container states; its worker polls every 3 s, and sends a heartbeat every 5 s"
+  statistic: count
+  path: unstartable.overdue
+  unit: containers
+  direction: equal
+  limits: {target: 0}
+  timed: false
+  scenarios: [load]
+  if_missing: containers did not fail both at their creation and at their start
+
 - id: containers-replaced
   label: Time to replace
   family: containers

@@ -1,5 +1,4 @@
 ---
-# yaml-language-server: $schema=../../../../docs/scenario.schema.json
 name: qualify-services
 description: Resizes and deletes some of the services, and then ends a few containers.
 steps:
@@ -9,3 +8,5 @@ steps:
   - {id: down, phase: scale, with: {scale_to: initial}}
   - phase: delete
   - phase: kill_containers
+  # This step runs only on the sandbox's real workers.
+  - {phase: unstartable, beside: kill_containers}

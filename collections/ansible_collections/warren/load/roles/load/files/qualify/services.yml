@@ -1,5 +1,4 @@
 ---
-# yaml-language-server: $schema=../../../../docs/scenario.schema.json
 name: qualify-services
 description: Resizes, deletes and updates some of the services, resizes them again, and then ends a few containers.
 steps:
@@ -11,3 +10,5 @@ steps:
   - phase: rolling_update
   - {id: up_again, phase: scale}
   - phase: kill_containers
+  # This step runs only on the sandbox's real workers.
+  - {phase: unstartable, beside: kill_containers}

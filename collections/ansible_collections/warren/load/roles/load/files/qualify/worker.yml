@@ -9,3 +9,4 @@ steps:
   - {phase: await, with: {await_deadline: 120}}
   - {id: down, phase: scale, with: {scale_to: 2, await_deadline: 120}, _await_stops: false}
   - {phase: kill_containers, with: {await_deadline: 120}}
+  - {phase: unstartable, beside: kill_containers}

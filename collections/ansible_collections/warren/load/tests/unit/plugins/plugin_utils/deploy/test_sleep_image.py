@@ -31,7 +31,7 @@ def image(tmp_path):
     """The image's configuration and its only layer, found through the manifest."""
     sleep_image.write(tmp_path / "image.tar")
     files = files_in((tmp_path / "image.tar").read_bytes())
-    (manifest,) = json.loads(files["manifest.json"])
+    manifest = json.loads(files["manifest.json"])[0]
     (layer,) = manifest["Layers"]
     return json.loads(files[manifest["Config"]]), files[layer]
 

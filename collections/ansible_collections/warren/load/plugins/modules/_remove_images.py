@@ -1,0 +1,80 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Remove images from a host, with their containers."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _remove_images
+short_description: Remove images from a host, with their containers and snapshots
+version_added: 0.10.0
+author: warren.load contributors (@warren-load)
+description:
+  - Private to the collection. It can change in any release.
+extends_documentation_fragment:
+  - warren.load.attributes
+attributes:
+  check_mode:
+    description: The module is skipped in check mode.
+    support: none
+options:
+  images:
+    description: The names of the images.
+    type: list
+    elements: str
+    required: true
+  sockets:
+    description: The sockets of the containerds that the tested nodes use.
+    type: list
+    elements: str
+    default: []
+"""
+
+EXAMPLES = r"""
+- name: Remove an image
+  warren.load._remove_images:
+    images: [127.0.0.1:5000/wl-unstartable/missing-command:latest]
+"""
+
+RETURN = r"""
+_images:
+  description: Those of the images that containerd had.
+  returned: success
+  type: list
+  elements: str
+  sample: [127.0.0.1:5000/wl-unstartable/missing-command:latest]
+_containers:
+  description: Whether each of their containers was V(running) or V(stopped), by id.
+  returned: success
+  type: dict
+  sample: {0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e: stopped}
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.warren.load.plugins.module_utils.node import containerd
+
+ARGUMENTS: dict[str, dict[str, object]] = {
+    "images": {"type": "list", "elements": "str", "required": True},
+    "sockets": {"type": "list", "elements": "str", "default": []},
+}
+
+
+def main() -> None:
+    module = AnsibleModule(argument_spec=ARGUMENTS)
+    images: list[str] = []
+    states: dict[str, str] = {}
+    try:
+        for address in module.params["sockets"] or [containerd.socket_path()]:
+            states.update(containerd.remove_containers_of(address, module.params["images"]))
+            images += containerd.remove_images(address, module.params["images"])
+    except containerd.ContainerdError as error:
+        module.fail_json(msg=str(error))
+    module.exit_json(changed=bool(images or states), _images=images, _containers=states)
+
+
+if __name__ == "__main__":
+    main()
