@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.checks.container_history import History
 from ansible_collections.warren.load.plugins.module_utils.checks.retirements import retired
-from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, create
+from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, create, scale
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import RUN_ID
 
 RUNNING = [
@@ -80,3 +80,24 @@ def test_nothing_is_deleted_before_the_workers_have_had_their_time(cluster, run_
     found = ran.reporter.returned.get("_retired", {})
     assert list(found) == ([old.id] if timeout else [])
     assert all(entry["since"] + timeout == entry["due"] <= time.time() for entry in found.values())
+
+
+@pytest.mark.usefixtures("virtual_clock")
+@pytest.mark.parametrize("state", ["running", "complete"])
+def test_a_resize_can_leave_the_wait_for_its_stops_to_the_cleanup(cluster, run_phase, state):
+    run_phase(create, create.Options(RUN_ID, 1, 2, "one"))
+    (service,) = cluster.services.values()
+    old, _kept = cluster.add_container(service), cluster.add_container(service)
+
+    def follow_the_resize(_count):
+        if any(method == "UpdateService" for method, _request in cluster.writes):
+            service.replicas, old.desired_state = 1, "shutdown"
+
+    cluster.on_look = follow_the_resize
+    ran = run_phase(scale, scale.Options(RUN_ID, "1", stop_timeout=0), 60)
+    assert (ran.measurements["not_stopped"], ran.reporter.returned["_stopping"]) == (None, [old.id])
+    due = time.time() + 20
+    assert ran.measurements["duration"] < 5
+    cluster.on_look = lambda _count: time.time() > due and setattr(old, "actual_state", state)
+    ran = run_phase(cleanup, cleanup.Options(RUN_ID, claim_only=True, _stop_timeout=30), 60)
+    assert ran.reporter.returned["_unreported"]["ids"] == ([old.id] if state == "running" else [])

@@ -270,3 +270,16 @@ def test_only_its_start_decides_a_trial(monkeypatch, failing, message):
     monkeypatch.setattr(containerd, "run_ctr", ask)
     result = containers_call.run({"runs_dir": None, "doing": False, "_try": "image", "patience": 1}, False)
     assert result.get("msg") == message
+
+
+@pytest.mark.parametrize(("overdue", "seconds"), [([], 18), (["killed"], 3)])
+def test_a_container_that_has_had_its_time_is_not_waited_for(monkeypatch, overdue, seconds):
+    clock = Clock(monkeypatch)
+    monkeypatch.setattr(containerd, "_await_pulls", lambda _address, _ids: None)
+    monkeypatch.setattr(
+        containerd,
+        "states_with_orphans",
+        lambda _address: {"killed": "stopped"} | ({"a": "running"} if clock.now < 3 else {}),
+    )
+    assert containerd.wait_for_removal("", ["a", "killed"], 15, overdue) == {"killed": "stopped"}
+    assert clock.now == seconds

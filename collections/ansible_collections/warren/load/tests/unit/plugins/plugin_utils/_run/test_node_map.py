@@ -139,6 +139,18 @@ def test_unrecorded_containers_are_removed_only_if_they_can_be_nobody_elses(insp
     )
 
 
+@pytest.mark.parametrize(("fixed", "overdue"), [("", ["old"]), ("forgotten-containers", None)])
+def test_warren_gets_no_more_time_for_containers_that_were_killed_long_ago(inspected, fixed, overdue):
+    tasks = inspected(report(BOSS, HYBRID), fixed=fixed)
+    tasks("watch", BOSS)
+    tasks("prepare")
+    ended = {"old": 0.0, "recent": 1e12, "retired": 0.0}
+    containers = {"services": [], "killed": ["old", "recent", "unnoticed"], "records": {"ended": ended}}
+    tasks.run().state.cleanup = {"containers": containers, "measurements": {"services_left": 0}}
+    tasks("collect", BOSS)
+    assert tasks.host.called("containers")[0].get("_overdue") == overdue
+
+
 def test_a_hybrid_manager_is_one_program_to_check():
     assert builds.coverage([report(BOSS, HYBRID | {"program": {"sha256": "ab"}})], 2)["unchecked_nodes"] == 0
 

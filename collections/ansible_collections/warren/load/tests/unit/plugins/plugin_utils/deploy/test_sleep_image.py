@@ -16,7 +16,9 @@ import tarfile
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.api.images import CREATION, START, UNSTARTABLE
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import sleep_image
+from ansible_collections.warren.load.tests.support import image_archives
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the image is made of Linux programs")
 
@@ -57,3 +59,20 @@ def test_the_programs_run_with_the_libraries_in_the_image(image, tmp_path):
         outside = [path for path in re.findall(r"(/\S+) \(0x", listing) if not path.startswith(str(root))]
         # Only the loader is not looked up in LD_LIBRARY_PATH. It must be in the image at its usual path.
         assert [(root / path.lstrip("/")).is_file() for path in outside] == [True]
+
+
+def test_only_their_own_names_give_the_images_that_cannot_run(image, tmp_path):
+    images = image_archives.load().Images(str(tmp_path / "image.tar"))
+
+    def settings_of(name):
+        manifest = images.blobs[images.digest(*name.partition("/")[2].split(":"))]
+        config = images.blobs[json.loads(images.read_blob(manifest))["config"]["digest"]]
+        return json.loads(images.read_blob(config))["config"]
+
+    assert settings_of("127.0.0.1:5000/any:name") == image[0]["config"]
+    files = files_in(image[1])
+    assert settings_of(UNSTARTABLE[CREATION])["User"].encode() not in files["etc/passwd"]
+    assert "User" not in settings_of(UNSTARTABLE[START])
+    assert not any(settings_of(name)["Entrypoint"][0].lstrip("/") in files for name in UNSTARTABLE.values())
+    images.names = {"sleep:latest": images.names["sleep:latest"]}  # as in an archive of an earlier release
+    assert not any(images.digest(*name.partition("/")[2].split(":")) for name in UNSTARTABLE.values())

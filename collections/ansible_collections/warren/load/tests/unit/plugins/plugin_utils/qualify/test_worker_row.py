@@ -91,3 +91,28 @@ def test_where_all_workers_are_real_the_part_services_fills_the_row(stored):
     stored.miss("services", "exit-states")
     assert stored.outcome() == ("fail", ["worker"])
     assert stored.row("dead-container").reason == "its misses are those of the row Warren's own worker"
+
+
+def add_failed_starts(stored, part):
+    run = stored.runs[part]
+    run["measurements"]["unstartable"] = {"reported": 8, "overdue": 0}
+    row = {key: value for key, value in stored.objective(part, "containers-stopped").items() if key != "kind"}
+    run["judgement"]["objectives"].append(row | {"id": "start-failures"})
+
+
+def test_the_row_says_whether_failed_starts_were_tested(stored):
+    assert stored.row("worker").measured.endswith("; failed starts not tested")
+    add_failed_starts(stored, "worker")
+    assert stored.row("worker").measured.endswith(", 8 failed starts reported")
+    stored.miss("worker", "start-failures", "not judged", value=None, required=True)
+    assert (stored.row("worker").state, stored.card().green) == ("not tested", False)
+
+
+@pytest.mark.parametrize("part", ["worker", "services"])
+def test_a_failed_start_that_warren_hides_fails_only_the_worker_s_row(stored, part):
+    if part == "services":
+        keep_only(stored, part, only=part)
+        stored.runs[part]["run"]["marks"] = []
+    add_failed_starts(stored, part)
+    stored.miss(part, "start-failures")
+    assert stored.outcome() == ("fail", ["worker"])

@@ -9,7 +9,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.objectives import judging, rows
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
-from ansible_collections.warren.load.plugins.plugin_utils.results.stops import retired_metrics
+from ansible_collections.warren.load.plugins.plugin_utils.results.stops import retired_metrics, with_deferred_stops
 from ansible_collections.warren.load.tests.support.clocks import converted
 from ansible_collections.warren.load.tests.support.searches import objectives
 
@@ -75,3 +75,18 @@ def test_the_objective(small, samplers, verdict):
     findings = assemble(small | {"measurements": measured, "judgement": judgement})["findings"]
     told = [finding["because"] for finding in findings if finding["id"] == "containers-not-stopped"]
     assert told == (["For example, c of web on worker-1."] if verdict == "fail" else [])
+
+
+@pytest.mark.parametrize(
+    ("cleanup", "expected"),
+    [
+        ({"_retired": RETIRED, "_unreported": {"at": 131.0, "ids": ["c", "other"]}}, (1, 41.0)),
+        ({"_retired": RETIRED, "_unreported": {"at": 131.0, "ids": []}}, (0, 41.0)),
+        ({"_retired": {"other": {}}, "_unreported": {"at": 131.0, "ids": []}}, (None, None)),
+        ({"_retired": RETIRED, "_unreported": None}, (None, None)),
+    ],
+)
+def test_the_cleanup_counts_the_stops_that_a_rollout_did_not_wait_for(cleanup, expected):
+    down = {"_stopping": ["c"], "measurements": {"started": 90.0, "not_stopped": None}}
+    step = with_deferred_stops({"down": down, "cleanup": cleanup})["down"]["measurements"]
+    assert (step["not_stopped"], step.get("stops_checked")) == expected
