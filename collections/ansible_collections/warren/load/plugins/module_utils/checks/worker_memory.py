@@ -45,10 +45,14 @@ class Forecast:
     per_node: int
     spread: SpreadClaim | None
 
+    @property
+    def first_worker(self) -> str:
+        """The ready node whose id sorts first, on which v1.6.0 puts all replicas."""
+        return min(self.workers)
+
     def share_of(self, nodes: Sequence[str]) -> float:
         """Return the largest share of the replicas that these nodes may get together."""
-        # v1.6.0 puts all replicas on the ready node whose id sorts first.
-        if min(self.workers) in nodes and not (self.spread and self.spread["trusted"]):
+        if self.first_worker in nodes and not (self.spread and self.spread["trusted"]):
             return 1.0
         return min(1.0, len(nodes) / max(1, len(self.workers) - self.spread["lost"])) if self.spread else 0.0
 

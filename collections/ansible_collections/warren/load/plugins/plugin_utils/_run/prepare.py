@@ -22,7 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import Plan, Profiling
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.schedule import Schedule
 
-from . import faults, generators, guards, memory_fit, owed, planning, run_notes, start_blame, survey
+from . import faults, generators, guards, memory_fit, owed, placement, planning, run_notes, start_blame, survey
 from .collected_measurements import Outcome
 from .run import Run, merge_objectives
 from .stage_host import Host, StageError, require_success
@@ -209,6 +209,7 @@ def _notes(run: Run) -> list[str]:
         *run_notes.resume_notes(run),
         *run_notes.slow_disk_notes(run),
         *(run.listed.notes if run.listed else ()),
+        *placement.warnings(run),
         *guards.warnings(run),
         *owed.warnings(run),
         *preflight.get("findings", []),

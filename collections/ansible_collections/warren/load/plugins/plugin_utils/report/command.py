@@ -99,10 +99,19 @@ def global_command(run: RunInfo, per_node: int) -> str:
     """
     if not run.get("command"):
         return ""
-    # Keep the scale, because it sets the size of the sandbox.
-    playbook = shell.playbook(f"load-{run['scale'] if run.get('scale') in _SCALES else 'custom'}")
-    load = dataclasses.replace(with_only(_recorded(run), _SETUP), playbooks=[playbook])
-    return load.setting(services_file=shell.starter_file(GLOBAL_EXAMPLE), services=per_node).text(sudo=_needs_root(run))
+    load = plain_load(_recorded(run), text_at(run, "scale"))
+    return with_global_services(load, per_node).text(sudo=_needs_root(run))
+
+
+def plain_load(original: shell.Command, scale: str) -> shell.Command:
+    """Return a plain load test on the cluster of another command. It keeps the scale, which sizes the sandbox."""
+    playbook = shell.playbook(f"load-{scale if scale in _SCALES else 'custom'}")
+    return dataclasses.replace(with_only(original, _SETUP), playbooks=[playbook])
+
+
+def with_global_services(load: shell.Command, per_node: int) -> shell.Command:
+    """Return a load test whose services put ``per_node`` containers on each node."""
+    return load.setting(services_file=shell.starter_file(GLOBAL_EXAMPLE), services=per_node)
 
 
 def real_workers_command(run: RunInfo) -> str:
