@@ -207,15 +207,19 @@ class SshHosts(netns.Hosts):
         self, program: str, *words: str, through: tuple[str, ...] = (), **variables: Any
     ) -> subprocess.CompletedProcess[str]:
         """Run `ansible`, `ansible-playbook` or the like on the inventory, with nobody there to answer questions."""
+        path = f"{Path(sys.executable).parent}/{program}"
+        argv = [*through, path, f"-i{self.inventory}", f"-e{json.dumps(variables)}", *words]
+        return self._on_controller(argv, f"{program} {' '.join(words)} {variables}")
+
+    def paste(self, line: str) -> subprocess.CompletedProcess[str]:
+        """Run a line of the manual or of a playbook's output, in a shell that has Ansible on its PATH."""
+        script = f'PATH={shlex.quote(str(Path(sys.executable).parent))}:"$PATH"\n{line}'
+        return self._on_controller(["sh", "-c", script], line)
+
+    def _on_controller(self, argv: list[str], title: str) -> subprocess.CompletedProcess[str]:
         environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
         done = subprocess.run(
-            [
-                *through,
-                f"{Path(sys.executable).parent}/{program}",
-                f"-i{self.inventory}",
-                f"-e{json.dumps(variables)}",
-                *words,
-            ],
+            argv,
             cwd=ROOT,
             env=environment
             | {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "XDG_STATE_HOME": str(self.folder / "state")}
@@ -227,7 +231,7 @@ class SshHosts(netns.Hosts):
             check=False,
             timeout=TIME_LIMIT,
         )
-        print(f"--- {program} {' '.join(words)} {variables} ({done.returncode})\n{done.stdout}")
+        print(f"--- {title} ({done.returncode})\n{done.stdout}")
         return done
 
     def play(self, playbook: str, code: int = 0, **variables: Any) -> str:

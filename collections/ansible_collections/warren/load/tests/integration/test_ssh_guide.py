@@ -1,0 +1,92 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs the ops guide's recipe for SSH hosts with the real Warren, and the command that its plan offers.
+
+The commands are the guide's. The inventory has the test's addresses, login and files, and a small load whose timings
+are not judged. The hosts have no systemd, so the test starts containerd.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+from pathlib import Path
+
+import pytest
+import yaml
+
+from ansible_collections.warren.load.tests.support import container_worlds, documented
+from ansible_collections.warren.load.tests.support.ssh_hosts import SshHosts, made
+
+WARREN = os.environ.get("WARREN_BINARY", "")
+GUIDE = documented.DOCS / "guide-ops.md#your-ssh-hosts"
+WORKERS = ("worker-1", "worker-2", "worker-3")
+LOAD = {
+    "warren_load_services": 3,
+    "warren_load_latency_calls": 100,
+    "warren_load_latency_seconds": 2,
+    "warren_load_objectives_file": str(Path(__file__).with_name("counts.yml")),
+}
+
+pytestmark = [
+    pytest.mark.long,
+    pytest.mark.skipif(not WARREN, reason="WARREN_BINARY does not name a real Warren"),
+    pytest.mark.skipif(not container_worlds.usable(), reason=container_worlds.WHY_NOT or "needs control groups"),
+]
+
+
+def write_inventory(hosts: SshHosts) -> Path:
+    """The guide's inventory, for these hosts."""
+    addresses = {name: host.address for name, host in hosts.there().hosts.items()}
+    network, first = addresses[WORKERS[0]].rsplit(".", 1)
+    text = documented.block(GUIDE, "yaml")
+    for theirs, ours in {
+        "10.0.0.1": addresses["manager-1"],
+        "10.0.1.[1:3]": f"{network}.[{first}:{int(first) + 2}]",
+        "/builds/warren": WARREN,
+        "/builds/pause.tar": str(container_worlds.write_image(hosts.folder / "pause.tar")),
+    }.items():
+        text = text.replace(theirs, ours)
+    inventory = yaml.safe_load(text)
+    login = json.loads((hosts.inventory / "hosts.json").read_text())["managers"]["hosts"]["manager-1"]
+    inventory["all"]["vars"] |= {name: login[name] for name in login.keys() - {"ansible_host", "ansible_become"}}
+    inventory["all"]["vars"] |= LOAD | {"warren_load_results_dir": str(hosts.folder / "results")}
+    folder = hosts.folder / "lab"
+    folder.mkdir()
+    (folder / "hosts.yml").write_text(yaml.safe_dump(inventory))
+    return folder
+
+
+def test_the_recipe_passes_and_the_offered_command_loads_every_worker(tmp_path: Path) -> None:
+    with made(tmp_path, {"manager-1": "managers"} | dict.fromkeys(WORKERS, "workers")) as hosts:
+        for name in WORKERS:
+            container_worlds.start_containerd(hosts, name)
+        inventory = str(write_inventory(hosts))
+        up, load, down = (line.replace("inventories/lab", inventory) for line in documented.code_lines(GUIDE))
+
+        def output_of(line: str) -> str:
+            done = hosts.paste(line)
+            assert done.returncode == 0, line
+            return done.stdout
+
+        def placed() -> dict[str, int]:
+            results = json.loads((tmp_path / "results/latest/results.json").read_text())
+            assert results["judgement"]["verdict"] == "pass"
+            return {node: count for node, count in results["measurements"]["await"]["placement"].items() if count}
+
+        warning = re.compile(r"Warren will put all 9 containers on (\S+), .*?:\n +([^\n]+)", re.DOTALL)
+        planned = warning.search(output_of(f"{load} --check"))
+        output_of(up)
+        announced = warning.search(output_of(load))
+        assert planned
+        assert announced
+        assert placed() == {planned[1]: 9} == {announced[1]: 9}
+
+        assert not warning.search(output_of(announced[2]))
+        assert list(placed().values()) == [3, 3, 3]
+
+        output_of(down)
+        for name in ("manager-1", *WORKERS):
+            assert hosts.run(name, "pgrep -af '[w]arren-load|[c]ontainerd-shim'") == ""
