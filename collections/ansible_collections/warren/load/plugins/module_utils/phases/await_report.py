@@ -200,6 +200,8 @@ def explain_missing(
         messages.append(f"ListServices did not return {pluralize(lost, 'acknowledged service')}.")
     if unscheduled:
         messages.append(_describe_unscheduled(unscheduled, ready, silent))
+    if unscheduled and {node.role for node in nodes or () if node.id in (ready or ())} == {"hybrid"}:
+        messages.append("Every ready node has the role hybrid, and none the role worker.")
     unassigned = sum(not record.node_id for record in not_running)
     if unassigned:
         messages.append(

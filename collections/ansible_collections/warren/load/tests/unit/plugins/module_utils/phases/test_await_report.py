@@ -170,3 +170,12 @@ def test_what_a_look_saw_may_have_been_so_since_the_one_before():
 def test_without_a_measured_period_none_is_assumed():
     (p99,) = await_report.add_tick_intervals({"p99": number(17.0, "s", 150, 16.9, 17.1)}, 1).values()
     assert (p99["low"], p99["high"], p99["coverage"]) == (None, None, "1 pass")
+
+
+@pytest.mark.parametrize(("roles", "is_named"), [(["hybrid"], True), (["hybrid", "worker"], False)])
+def test_the_role_is_named_if_only_hybrid_nodes_could_get_the_containers(roles, is_named):
+    nodes = [node() for _role in roles]
+    for number, role in enumerate(roles):
+        nodes[number].id, nodes[number].role = f"node-{number}", role
+    messages = await_report.explain_missing([], nodes, unscheduled=9, lost=0, silent=90.0, now=0.0)
+    assert ("Every ready node has the role hybrid, and none the role worker." in messages) == is_named
