@@ -59,7 +59,7 @@ def _describe(row: Measurements) -> str:
     if errors := texts_at(row, "errors"):
         sentences.append(f"{node} logged: {errors[0].rstrip('.')}.")
     elif row["errors"] is not None:
-        sentences.append(f"{node} logged no error about it.")
+        sentences.append(f"{node} logged no reason why it did not start.")
     return " ".join(sentences)
 
 

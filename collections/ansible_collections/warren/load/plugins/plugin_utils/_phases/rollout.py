@@ -93,7 +93,8 @@ class Rollout(Phase, abc.ABC):
         }
 
     def arguments(self, options: Options) -> Arguments:
-        return {"interval": max(MIN_POLL, POLL / timing.speed_up(options)), "stop_timeout": max_stop_seconds(options)}
+        stop_seconds = 0.0 if options["step"].get("defers_stops") else max_stop_seconds(options)
+        return {"interval": max(MIN_POLL, POLL / timing.speed_up(options)), "stop_timeout": stop_seconds}
 
     def deadline(self, options: Options) -> float:
         """Return the step's deadline in seconds: ``await_deadline``, scaled up if resizing has added containers."""
@@ -111,7 +112,7 @@ class Rollout(Phase, abc.ABC):
 
 def max_stop_seconds(options: Options) -> float:
     """Return how long a step waits for the old containers to stop. A worker may never report that they did."""
-    return 0.0 if options["step"].get("defers_stops") else stop_timeout(timing.speed_up(options))
+    return stop_timeout(timing.speed_up(options))
 
 
 def stop_timeout(speed_up: float) -> float:

@@ -122,7 +122,7 @@ def test_the_problem_leads_to_the_bug(watch):
         == "Warren still listed 2 containers as `running` after 30 s, although their start cannot succeed"
     )
     assert f"{UNSTARTABLE[START]} lacks its command" in finding.details[0]
-    assert finding.details[0].endswith("had the container, but no process. worker-1 logged no error about it.")
+    assert finding.details[0].endswith("but no process. worker-1 logged no reason why it did not start.")
     assert finding.details[1] == "Containers that failed at their creation were reported in time."
     log["reasons"][0]["ids"] = [name]
     assert judged(step, containerd, [log])[1][0].details[0].endswith("worker-1 logged: another error.")
