@@ -174,8 +174,6 @@ def test_without_a_measured_period_none_is_assumed():
 
 @pytest.mark.parametrize(("roles", "is_named"), [(["hybrid"], True), (["hybrid", "worker"], False)])
 def test_the_role_is_named_if_only_hybrid_nodes_could_get_the_containers(roles, is_named):
-    nodes = [node() for _role in roles]
-    for number, role in enumerate(roles):
-        nodes[number].id, nodes[number].role = f"node-{number}", role
+    nodes = [node(f"{role}-1", role=role) for role in roles]
     messages = await_report.explain_missing([], nodes, unscheduled=9, lost=0, silent=90.0, now=0.0)
     assert ("Every ready node has the role hybrid, and none the role worker." in messages) == is_named
