@@ -5,7 +5,7 @@ steps:
   - phase: create
   - phase: await
   - {id: up, phase: scale}
-  - {id: down, phase: scale, with: {scale_to: initial}}
+  - {id: down, phase: scale, with: {scale_to: initial}, _await_stops: false}
   - phase: delete
   - phase: rolling_update
   - {id: up_again, phase: scale}
