@@ -542,3 +542,71 @@ releases:
     fragments:
       - 0.9.0.yml
     release_date: '2027-01-04'
+  0.10.0:
+    changes:
+      breaking_changes:
+        - A run now fails if a canary's call hangs or times out, unless an election,
+          a fault or a busy host explains it.
+        - A run that loses a host is ``invalid`` instead of ``fail`` or ``error``,
+          unless Warren exhausted the host's memory, or the loss does not explain
+          a miss.
+        - If a node that the run started does not start, join or answer a valid call,
+          the verdict is ``fail`` instead of ``error``. It stays ``error`` if your
+          settings, machine or network can be the cause, and is ``invalid`` after
+          a timeout on an overloaded host.
+        - If the sandbox cannot start a container for an unknown reason, the scorecard
+          is ``invalid``. It used to pass without testing the worker.
+        - On a steadily starved host, a p99 of up to three times its limit is ``invalid``
+          instead of ``fail``.
+        - The scorecard now fails if Warren lists a container that cannot start as
+          pending or running for more than 30 s.
+        - The scorecard now fails if a global service does not reach 100 hollow workers
+          in time.
+        - The scorecard now fails if a hybrid node does not start, stop or report
+          containers.
+      bugfixes:
+        - A connection variable may be ``omit``, and a setting that refers to another
+          reads the value that was evaluated at the start.
+        - A run writes to a service only by an id that a read has shown under its
+          name, and stores no field of anyone else's service.
+        - Logs are masked before they are cut, so that no part of a token stays.
+        - Playbook ``cluster_down`` stops all that ``cluster_up`` started, without
+          its settings.
+        - Real workers start in the sandbox and on ``inventories/netns`` with cgroups
+          v2, and on a root file system that is an overlay.
+        - The ``junit.xml`` of a green run has no failure or error, and playbooks
+          that run no load leave it alone.
+        - The limits of an SSH login no longer count against the memory for a worker's
+          containers.
+        - The runs of a series see the hosts, groups and variables of the playbook
+          that starts it. Those of unused hosts are neither evaluated nor decrypted.
+        - The simulator starts in time where looking up the name of a loopback address
+          is slow.
+        - The suggested ``apt-get`` command can no longer uninstall Docker.
+      major_changes:
+        - A red run keeps the masked logs of the nodes that it started, in ``logs/``
+          of its results.
+        - The scorecard's new part ``hybrid`` tests the node that a plain ``warren
+          cluster init`` starts.
+      minor_changes:
+        - A history shows the writes, values and heartbeats that decide its case.
+        - After Ctrl-C, a run says what keeps running, and how to stop it.
+        - Errors in Warren's logs are no longer a warning if a step of the run or
+          a known defect explains them.
+        - Module ``scale`` accepts ``stop_timeout=0``, and then does not wait for
+          the old containers.
+        - The plan warns if ``placement`` will put all containers on one real worker,
+          and gives the command that spreads them.
+        - The scorecard judges leaks by the objectives ``kept-goroutines`` and ``kept-files``,
+          which an objectives file can relax.
+        - The scorecard's first row is ``Cluster start``. One cause fails one row,
+          and a row that measured nothing is not tested.
+      release_summary: The scorecard tests a hybrid node, and containers that cannot
+        start. A red run blames the right party, and keeps Warren's logs. Real workers
+        start with cgroups v2. To upgrade, let running tests finish, install this
+        version (in a checkout, run ``make setup``), and run ``cleanup.yml`` if a
+        run was interrupted. The measuring method is still 5, so your baselines
+        stay valid. Breaking Changes lists the runs whose verdict changes.
+    fragments:
+      - 0.10.0.yml
+    release_date: '2027-01-04'
