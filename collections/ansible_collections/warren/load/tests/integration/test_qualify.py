@@ -6,13 +6,18 @@
 from __future__ import annotations
 
 import json
+import os
 import signal
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.node import programs
 from ansible_collections.warren.load.plugins.module_utils.paired import namespaces
+from ansible_collections.warren.load.plugins.plugin_utils.settings import sandbox_network
 from ansible_collections.warren.load.tests.support.plays import ROOT, Place
 from ansible_collections.warren.load.tests.support.worlds import free_ports
+
+WARREN = os.environ.get("WARREN_BINARY", "")
 
 
 @pytest.fixture
@@ -83,3 +88,18 @@ def test_parts_in_flight_leave_nothing_and_can_be_resumed(place, number):
     summary, rows = scorecard(place)
     assert [part["name"] for part in summary["parts"]] == ["load", "services", "worker-loss", "leader-loss", "outage"]
     assert rows["scale"] == rows["worker-loss"] == rows["writes"] == "passed"
+
+
+@pytest.mark.long
+@pytest.mark.skipif(not WARREN, reason="WARREN_BINARY does not name a real Warren")
+def test_a_real_hybrid_node_runs_containers_and_leaves_nothing(place, tmp_path):
+    if obstacle := sandbox_network.machine_obstacle():
+        pytest.skip(f"real containers need {obstacle.need}")
+    if not programs.has_flag(WARREN, programs.MANAGER_ONLY):
+        pytest.skip("WARREN_BINARY has no hybrid mode")
+    networks = tmp_path / "networks"
+    play = place.start("qualify", part="hybrid", warren_load_binary=WARREN, warren_load_netns_directory=str(networks))
+    assert play.wait() == 0, play.output
+    summary, rows = scorecard(place)
+    assert (rows, networks.exists()) == ({"hybrid": "passed"}, False)
+    assert summary["rows"][0]["measured"].startswith("started 9, stopped 3")

@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Stored runs of qualify.yml, which a test can change before it reads their scorecard.
 
-`green` is of Warren v1.6.0, and `with-worker` also has the part `worker`. `red` is of a build that notices neither dead
-containers nor dead nodes, and never syncs.
+`green` is of Warren v1.6.0. `with-worker` also has the part `worker`, and `with-hybrid` that and the part `hybrid`.
+`red` is of a build that notices neither dead containers nor dead nodes, and never syncs.
 """
 
 from __future__ import annotations
