@@ -172,6 +172,10 @@ def derive(
     host_vars = magic_variables(variables).get("hostvars") or {}  # undefined during a syntax check
     _forget_changed_hosts(len(magic_variables(variables)["groups"]["all"]))
     defaults, errors, cuts_power = _scenario_settings(variables, templar, loader)
+    public = public_variables(
+        templar, loader, variables, {name: default[0] for name, default in defaults.items()}, changes
+    )
+    public.errors += errors
     surroundings = Surroundings(
         cpus=usable_cpus(),
         host=host,
@@ -186,7 +190,7 @@ def derive(
         root=state_folder.is_root(),
         is_base=bool(variables.get("_load_is_base")),
         cuts_power=cuts_power,
-        hybrid=bool(variables.get("_load_hybrid")),
+        hybrid=_scenario_path(str(public.given("scenario_file") or "")) == str(scenario_files.HYBRID_PART),
         plans_load="services" in USED.get(templar.template(variables.get("settings_playbook", "")), ALL),
         folder=caller_folder(),
         running=running_nodes,
@@ -197,10 +201,6 @@ def derive(
         stays=former_state.keeps_former_folder,
         services_file=lambda path: services_file.read(path, loader.get_text_file_contents),
     )
-    public = public_variables(
-        templar, loader, variables, {name: default[0] for name, default in defaults.items()}, changes
-    )
-    public.errors += errors
     settings = cluster_facts.derive(public, surroundings)
     for name, (value, location) in defaults.items():
         error_prefix = f"warren_load_{name} is " if public.given(name) == value else None
@@ -232,8 +232,11 @@ def scenario(variables: Variables, templar: Templar, loader: DataLoader) -> scen
         )
     if name_or_path in scenario_files.built_in_names():
         return scenario_files.built_in(name_or_path)
-    path = os.path.normpath(os.path.join(caller_folder(), os.path.expanduser(name_or_path)))
-    return scenario_files.load(path, loader.get_text_file_contents)
+    return scenario_files.load(_scenario_path(name_or_path), loader.get_text_file_contents)
+
+
+def _scenario_path(given: str) -> str:
+    return os.path.normpath(os.path.join(caller_folder(), os.path.expanduser(given)))
 
 
 def _scenario_settings(

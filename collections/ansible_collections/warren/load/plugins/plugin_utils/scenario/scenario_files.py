@@ -25,6 +25,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings import declar
 
 BUILT_IN = Path(COLLECTION, "roles/load/files/scenarios")
 PARTS = Path(COLLECTION, "roles/load/files/qualify")  # only these scenarios may use private keys and phases
+HYBRID_PART = PARTS / "hybrid.yml"  # the sandbox of this scenario is one hybrid node
 DEFAULT = "load"
 ROUNDS = "rounds"  # `repeat: rounds` in a scenario file means "repeat warren_load_rounds times"
 KEYS = ("name", "description", "judge_as", "settings", "steps", "objectives")

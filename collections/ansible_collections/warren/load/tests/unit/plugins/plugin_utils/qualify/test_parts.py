@@ -6,6 +6,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import UPDATE
+from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.qualify import parts
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss, sandbox_network
@@ -226,8 +227,17 @@ def test_the_part_hybrid_needs_containers_and_a_build_with_that_mode(with_contai
 def test_the_hybrid_node_is_alone(with_containerd):
     found = with_containerd("hybrid", fixed="manager-join", scale="massive")
     assert [setting(found, name)["hybrid"] for name in ("managers", "workers", "repairs")] == [1, 0, None]
-    assert [part.name for part in found.parts if part.variables.get("_load_hybrid")] == ["hybrid"]
     assert len(parts.can_overlap(names(found))) <= parts.MAX_AT_ONCE
+
+
+@pytest.mark.parametrize("name", ["hybrid", "worker"])
+def test_the_public_settings_of_a_part_give_its_kind_of_node(with_containerd, tmp_path, name):
+    """The command that repeats a part's run has no private variable."""
+    (part,) = with_containerd("hybrid", only=name).parts
+    public = {key.removeprefix("warren_load_"): value for key, value in part.variables.items() if key[0] != "_"}
+    variables, templar, loader = make_run(tmp_path, "load", binary=str(tmp_path / "hybrid")).variables.context
+    settings = cluster_lookup.derive(variables, templar, loader, public)
+    assert (settings["_hybrid"], settings["errors"]) == (name == "hybrid", [])
 
 
 def test_a_scorecard_of_an_earlier_release_resumes_without_the_newer_parts(with_containerd):
