@@ -156,10 +156,10 @@ def test_every_module_is_of_a_phase_or_known_to_be_of_none():
     # _share sends a part of another step's calls, and that step's case fails with it.
     # _edits lists the services around the user's tasks, which are no phase of ours.
     # _victims and _replacements run within the step kill_containers, which gets its case from the results.
-    # So does the step delete, whose module is _delete.
+    # So do the steps delete and unstartable, whose modules are _delete and _unstartable.
     # _admit and _join* run while nodes start, and _remove_nodes after they stop, which are no phases.
     callers = {name for name in no_phase if re.search(r"\brun_(phase|query)\(", sources[name])}
-    assert callers - {"_victims", "_replacements", "_delete"} == {
+    assert callers - {"_victims", "_replacements", "_delete", "_unstartable"} == {
         "_share",
         "_edits",
         "_admit",
