@@ -90,9 +90,9 @@ def test_every_objective_is_listed_once_with_its_limits_or_its_meaning() -> None
 @pytest.mark.parametrize(
     ("page", "outputs"),
     [
-        (README, ["scorecards/with-worker", "runs/slow-scheduler"]),
+        (README, ["scorecards/with-hybrid", "runs/slow-scheduler"]),
         (COLLECTION / "docs/verdicts.md", ["runs/passing", "runs/workers-stay-unused"]),
-        (COLLECTION / "docs/qualify.md", ["scorecards/with-worker"]),
+        (COLLECTION / "docs/qualify.md", ["scorecards/with-hybrid"]),
     ],
 )
 def test_sample_output_is_what_a_run_prints(page: Path, outputs: list[str]) -> None:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run qualify.yml with its waiting parts side by side, then without the part `worker`, and then with all parts in turn.
+"""Run qualify.yml with its waiting parts side by side, then without real containers, and then with all parts in turn.
 
 Figures to hold: the first playbook takes at most 125 % of the time of the second, and at most 60 % of the time of the
 third one's parts. No row differs between the first and the third. With --quick, the third is left out.
@@ -55,7 +55,7 @@ def main() -> int:
             print("skipped: this machine cannot run the part worker")
             return NOT_AT_HAND
         cheap = holds(
-            "with the part worker, % of the time without", 100 * seconds / hollow_seconds, MAX_PERCENT_WITH_WORKER
+            "with real containers, % of the time without", 100 * seconds / hollow_seconds, MAX_PERCENT_WITH_WORKER
         )
         if "--quick" in sys.argv:
             return 0 if cheap else 1
