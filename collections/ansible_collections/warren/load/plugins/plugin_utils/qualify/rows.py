@@ -57,6 +57,7 @@ _CLUSTERS = tuple(name for name in NAMES if name != HYBRID)  # the hybrid node f
 _RECOVERY = ("writes-recovered", "replicas-missing", "containers-stable")
 _RAN = Count(("await.running",), "no container ran")
 _KILLED = Count(("kill_containers.killed",), "no container was ended")
+_LIFE_CYCLE_PROOF = ("containers-running", "containers-stopped", "containers-noticed", "containers-replaced")
 _LIFE_CYCLE = (
     _RAN,
     Count(("retired.observed",), "no container was seen to stop"),
@@ -152,7 +153,7 @@ CHECKS = (
         "Warren's own worker",
         "The build's worker starts, stops and reports containers",
         (WORKER,),
-        ("containers-running", "containers-stopped", "containers-noticed", "containers-replaced"),
+        _LIFE_CYCLE_PROOF,
         figures.real_worker,
         counts=_LIFE_CYCLE,
         unplanned="no part had a real worker",
@@ -163,7 +164,7 @@ CHECKS = (
         "Hybrid node",
         "A hybrid node starts, stops and reports containers",
         (HYBRID,),
-        ("containers-running", "containers-stopped", "containers-noticed", "containers-replaced"),
+        _LIFE_CYCLE_PROOF,
         figures.life_cycle,
         counts=_LIFE_CYCLE,
         unplanned="no part had a hybrid node",
