@@ -67,6 +67,8 @@ def _may_be_pulling(evidence: Evidence) -> bool:
     """Return whether containers may be waiting for their image: real workers are ready, but did not pre-pull it."""
     if evidence.get("failed_starts.is_cause"):
         return False
+    if evidence.get("container_trial.passed"):  # the trial pulled the image in time
+        return False
     return bool(evidence.get("containers.hosts") and evidence.count("await.nodes_ready")) and not evidence.pulled_before
 
 

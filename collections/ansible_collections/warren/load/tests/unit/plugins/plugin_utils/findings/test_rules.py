@@ -378,6 +378,13 @@ def test_image_pulls_are_suspected_if_no_container_of_real_workers_got_past_pend
     assert ("warren_load_image_pull=before" in found.because) is named
 
 
+def test_image_pulls_are_not_suspected_if_the_hosts_ran_the_image_without_warren():
+    waited = {"expected": 6, "running": 0, "states": {"pending": 6}, "nodes_ready": 1}
+    measured = {"await": waited, "containers": {"hosts": ["worker-1"]}, "container_trial": {"passed": True}}
+    (found,) = [finding for finding in find({"measurements": measured}) if finding.id == "not-running"]
+    assert not found.advice
+
+
 def test_one_look_is_no_load():
     measured = {"await": {"polls": 1, "poll_time": 0.03, "duration": 0.06}}
     assert sentences(measured) == []
