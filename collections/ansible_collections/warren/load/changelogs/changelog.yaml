@@ -569,6 +569,7 @@ releases:
           reads the value that was evaluated at the start.
         - A run writes to a service only by an id that a read has shown under its
           name, and stores no field of anyone else's service.
+        - A scorecard that follows an interrupted one no longer skips the part ``worker``, or refuses to resume.
         - Logs are masked before they are cut, so that no part of a token stays.
         - Playbook ``cluster_down`` stops all that ``cluster_up`` started, without
           its settings.

@@ -121,12 +121,13 @@ class ActionModule(ControllerAction):
 
         cluster = cluster_lookup.derive(task_vars, self._templar, self._loader)
         running = [*cluster["running"], *t.cast(list[RunningNode], options["running"])]
-        if cluster["_network"]["kept"]:
-            running.append({"node": "sandbox", "name": "sandbox", "pid": 0, "labels": {}})
+        if cluster["_network"]["running"]:
+            labels = {} if cluster["_network"]["kept"] else {"run": "yes"}
+            running.append({"node": "sandbox", "name": "sandbox", "pid": 0, "labels": labels})
         request.check_cluster(given.kind, cluster, running)
         has_leftovers = {node.get("labels", {}).get("run") for node in running} == {"yes"}
         if given.kind == "qualify":
-            return self._qualify(cluster, given.only_part, has_leftovers=has_leftovers, task_vars=task_vars)
+            return self._qualify(given.only_part, has_leftovers=has_leftovers, task_vars=task_vars)
         return self._repeat_or_compare(cluster, given, has_leftovers=has_leftovers, task_vars=task_vars)
 
     def _repeat_or_compare(
@@ -196,10 +197,10 @@ class ActionModule(ControllerAction):
         host = RoundHost(functools.partial(self._call, task_vars), limited_cluster, programs, lookup_context)
         return _Setup(public, manager_limit, lookup_context, limited_cluster, host)
 
-    def _qualify(
-        self, cluster: Settings, only_part: str, *, has_leftovers: bool, task_vars: dict[str, object]
-    ) -> dict[str, object]:
-        lookup_context = (task_vars, self._templar, self._loader)
+    def _qualify(self, only_part: str, *, has_leftovers: bool, task_vars: dict[str, object]) -> dict[str, object]:
+        # What a killed run left is removed before the first part, so it must not shape the plan.
+        lookup_context = (task_vars | {cluster_lookup.IGNORE_RUNNING: True}, self._templar, self._loader)
+        cluster = cluster_lookup.derive(*lookup_context)
         if cluster["binary"] and not self._task.check_mode:  # the parts depend on the program's API, so download it
             program = request.Program("warren_load_binary", cluster["binary"], cluster["binary_sha256"])
             program.files(Path(cluster["programs_dir"]))

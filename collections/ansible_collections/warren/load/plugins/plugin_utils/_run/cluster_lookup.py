@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import functools
 import os
 import typing as t
@@ -63,6 +64,7 @@ CONSTANT_VARIABLES = (
 REGISTERED_ONCE = ("cluster_login",)
 _settled_cache: dict[str, dict[str, object]] = {}
 _found_once_cache: dict[tuple[str, str], object] = {}
+IGNORE_RUNNING = "_load_ignore_running"  # a variable: derive the settings as if no sandbox were running
 CONTROLLER_ONLY = ("ansible", "junit-xml", "plotly")
 
 
@@ -201,6 +203,8 @@ def derive(
         stays=former_state.keeps_former_folder,
         services_file=lambda path: services_file.read(path, loader.get_text_file_contents),
     )
+    if variables.get(IGNORE_RUNNING):
+        surroundings = dataclasses.replace(surroundings, running=lambda _folder: [], network=lambda *_names: None)
     settings = cluster_facts.derive(public, surroundings)
     for name, (value, location) in defaults.items():
         error_prefix = f"warren_load_{name} is " if public.given(name) == value else None

@@ -36,12 +36,13 @@ class Playbook:
 
     def __init__(self, folder):
         self.folder, self.typed, self.said, self.jobs = folder, {}, [], []
-        self.cleanup_code = 0
+        self.cleanup_code, self.settings = 0, {}
         self.obstacles = [method.Obstacle("this machine has one core", "use a larger one")]
 
     def run(self, kind, *, check=False, resume="", **arguments):
         settings = {"sandbox": True, "state_dir": f"{self.folder}/state", "results_dir": f"{self.folder}/results"}
-        host = {f"warren_load_{name}": value for name, value in (settings | {"resume": resume}).items()}
+        settings |= self.settings | {"resume": resume}
+        host = {f"warren_load_{name}": value for name, value in settings.items()}
         host["ansible_connection"] = "local"
         groups = {"all": ["localhost", "manager-1"], "generators": ["localhost"], "managers": ["manager-1"]}
         variables = host | {"groups": groups, "hostvars": dict.fromkeys(groups["all"], host), "load_series": kind}
@@ -131,6 +132,36 @@ def test_the_nodes_of_a_killed_run_are_removed_before_the_first_run(playbook, ki
     assert [job["playbook"] for job in playbook.jobs] == [supervisor.CLEANUP, "warren.load.scenario"]
     assert Path(playbook.jobs[0]["log"]).name == "cleanup.log"
     assert "removing the nodes that a killed run left" in playbook.said
+
+
+def leave_real_workers(monkeypatch, **labels):
+    network = {"range": "10.99.0.0/24", "workers": 1, "labels": {"role": "manager", "run": "yes", **labels}}
+    monkeypatch.setattr(sandbox_network, "read", lambda *_arguments: network)
+
+
+@pytest.mark.parametrize("kind", ARGUMENTS)
+def test_the_real_workers_of_a_killed_run_are_removed_too(playbook, monkeypatch, kind):
+    leave_real_workers(monkeypatch)
+    assert playbook.run(kind) == INTERRUPTED
+    assert [job["playbook"] for job in playbook.jobs] == [supervisor.CLEANUP, "warren.load.scenario"]
+
+
+@pytest.mark.parametrize("names_binary", [True, False])
+def test_what_a_killed_run_left_does_not_change_the_parts(playbook, monkeypatch, tmp_path, names_binary):
+    binary = tmp_path / "warren"
+    binary.write_bytes(b"/warren.v1.WarrenAPI/ListContainers")
+    binary.chmod(0o755)
+    playbook.settings = {"binary": str(binary)} if names_binary else {}
+    monkeypatch.setattr(sandbox_network, "machine_obstacle", lambda: None)
+    monkeypatch.setattr(_series.part_namespaces.namespaces, "obstacles", lambda: [("has one core", "")])
+    assert playbook.run("qualify", part="") == INTERRUPTED
+    plan = playbook.said[:-1]
+    playbook.said.clear()
+
+    leave_real_workers(monkeypatch, binary=str(binary))
+    assert playbook.run("qualify", part="", check=True)["green"]
+    assert playbook.said == plan
+    assert playbook.run("qualify", part="", resume="latest") == INTERRUPTED
 
 
 @pytest.mark.parametrize("code", [0, 2])
