@@ -726,7 +726,7 @@
   limits: {target: 0}
   timed: false
   scenarios: [load]
-  if_missing: containers did not fail both at their creation and at their start
+  if_missing: no container failed at creation, or none at start
 
 - id: containers-replaced
   label: Time to replace
