@@ -87,7 +87,8 @@ def test_install_from_git_and_init(tmp_path):
     typed = "\n".join(re.findall(r"ansible-playbook .*", pages))
     named = set(re.findall(r"(?<![\w/])(?:playbooks/[\w-]+\.yml|inventories/\w+|examples/[\w-]+\.yml)", typed))
     assert {"inventories/lima", "playbooks/hosts-up.yml"} <= named
-    assert [name for name in named if not (project / name).exists()] == ["inventories/ours"]  # the reader writes it
+    written_by_reader = {"inventories/ours", "inventories/lab"}
+    assert {name for name in named if not (project / name).exists()} == written_by_reader
 
 
 def test_the_load_playbooks_are_at_the_root_of_the_checkout(tmp_path):
