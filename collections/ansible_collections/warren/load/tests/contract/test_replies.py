@@ -53,7 +53,7 @@ def defective(defect: str) -> World:
     [
         ("empty-list=5", "ListServices returned 0 services without wl-"),
         pytest.param("short-list=5", "ListServices returned 3 services without wl-", marks=pytest.mark.long),
-        pytest.param("wrong-field=5", "with replicas 3, not 2", marks=pytest.mark.long),
+        pytest.param("wrong-field=5", "with replicas 3 instead of 2", marks=pytest.mark.long),
     ],
 )
 def test_wrong_lists_are_counted_and_keep_their_latency(defect: str, example: str, tmp_path: Path) -> None:

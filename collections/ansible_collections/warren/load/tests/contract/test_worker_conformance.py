@@ -117,6 +117,9 @@ class Side:
             "warren_load_probe_services": 0,
             "warren_load_keep": True,  # a purge of real containers takes minutes, and the hosts go anyway
         }
+        del self.plays.settings["replicas"]  # each kind has its own
+        if kind == "hollow":
+            del self.plays.settings["warren_load_image_archive"]
         self.api: Api
 
     def observe(self) -> Seen:
