@@ -40,10 +40,13 @@ def test_every_acknowledged_id_survives(place):
 
 @pytest.mark.parametrize(
     ("number", "file", "fixed"),
-    [(signal.SIGINT, "data/lost+found", ""), (signal.SIGKILL, "disk/survived", "manager-restart")],
+    [
+        (signal.SIGINT, "data/lost+found", {}),
+        (signal.SIGKILL, "disk/survived", {"warren_load_fixed": "manager-restart"}),
+    ],
 )
 def test_cleanup_removes_the_disk_of_an_interrupted_run(place, number, file, fixed):
-    play = place.start("leader-loss", warren_load_fixed=fixed)
+    play = place.start("leader-loss", **fixed)
     play.until((place.state / "sandbox/manager-1" / file).exists, f"{file} exists")
     play.strike(number)
     place.run("cleanup", warren_load_binary="", warren_load_fault="")
