@@ -10,13 +10,13 @@
       warren_load_port_base: "{{ item.port }}"
       warren_load_state_dir: "{{ warren_load_state_dir }}/{{ flip }}"
       warren_load_results_dir: "{{ warren_load_results_dir }}/{{ flip }}"
-      warren_load_defects: "{{ item.defect }}"
+    seeded: "{{ {'warren_load_defects': item.defect} if item.defect else {} }}"
     command:
       - ansible-playbook
       - --inventory=inventories/sandbox
       - playbooks/load-small.yml
       - --extra-vars
-      - "{{ verdict_flips_few | combine(verdict_flips_long if item.long is defined else {}, item.with | default({}), settings) | to_json }}"
+      - "{{ verdict_flips_few | combine(verdict_flips_long if item.long is defined else {}, item.with | default({}), settings, seeded) | to_json }}"
   tasks:
     - name: Start the long load tests
       ansible.builtin.command:

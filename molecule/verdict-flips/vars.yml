@@ -30,7 +30,8 @@ verdict_flips:
       - reads-during-create-p99
       - reads-during-delete-p50
       - reads-during-delete-p99
-  - {defect: lost-delete=1, port: 21800, missed: [no-leftover, writes-applied], cause: deletes without effect}
+  # A deleted canary is read back, and is still there.
+  - {defect: lost-delete=1, port: 21800, missed: [no-leftover, writes-applied, wrong-replies], cause: deletes without effect}
   # Warren's workers know one manager, the one that died. Without them, no probe service is placed.
   - defect: crash=15
     port: 21800
