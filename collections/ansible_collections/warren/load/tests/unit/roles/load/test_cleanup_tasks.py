@@ -28,6 +28,7 @@ class LookupModule(LookupBase):
 """
 VARIABLES = {
     "ansible_connection": "local",
+    "ansible_python_interpreter": sys.executable,
     "load_cluster": {"remove_orphans": True, "generator": "worker"},
     "load_swept": {"orphans": {"new": "running", "nobodys": "running"}, "silent": "", "left": 0},
 }
