@@ -77,7 +77,8 @@ def test_a_run_that_fails_leaves_the_cluster_that_was_there(up: Sandbox) -> None
     objectives.write_text(COUNTS.read_text(encoding="utf-8") + IMPOSSIBLE, encoding="utf-8")
     own = {"warren_load_objectives_file": str(objectives), "services_file": str(kinds)}
     longer = {"warren_load_latency_seconds": 4, "warren_load_latency_calls": 400}  # for the cost per call
-    run = up.play("load-small", **FEW | own | longer, profile=True)
+    few = {name: value for name, value in FEW.items() if not name.endswith("replicas")}  # each kind has its own
+    run = up.play("load-small", **few | own | longer, profile=True)
     assert run.rc == 2
     assert "warren.load verdict: fail" in run.stdout
     assert up.processes() == running
