@@ -10,9 +10,10 @@ import math
 import statistics
 import typing as t
 
+from ..records.figures import Figure
 from .means import student_quantile
 from .quantiles import quantile
-from .summaries import Number, number
+from .summaries import number
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
@@ -27,8 +28,8 @@ FALSE_ALARM_EXPONENT = 4.0  # random events appear periodic with a probability o
 STEPS = 16
 
 
-def timer_period(moments: Sequence[float], waits: Sequence[float]) -> Number:
-    """Estimate a timer's period in seconds. The returned Number's value is None if the events are not periodic.
+def timer_period(moments: Sequence[float], waits: Sequence[float]) -> Figure:
+    """Estimate a timer's period in seconds. The returned Figure's value is None if the events are not periodic.
 
     Event i was requested at a random time, waited ``waits[i]`` seconds for the timer's next tick, and happened at
     ``moments[i]``. The waits are therefore uniformly distributed over one period. That gives a rough period, which

@@ -10,6 +10,8 @@ import math
 import typing as t
 from itertools import pairwise
 
+from ..records.figures import Figure, Spread
+from ..records.record import ABSENT
 from .means import mean_interval
 from .quantiles import nearest_rank, quantile, quantile_interval, samples_to_bound
 
@@ -19,55 +21,20 @@ if t.TYPE_CHECKING:
 PERCENTILES = {"p50": 0.50, "p90": 0.90, "p95": 0.95, "p99": 0.99, "p999": 0.999}
 
 
-class Number(t.TypedDict):
-    """One number in the results. ``low`` and ``high`` are None if no confidence interval is available.
-
-    The optional keys are:
-
-    - ``effective``: the effective sample size, if smaller than ``n``.
-    - ``largest``: the largest sample, if ``n`` would be enough for an upper bound but ``effective`` is not.
-    - ``max``: the largest sample, if ``n`` is too small to bound this tail percentile. Reports and objectives then
-      use it in place of the percentile.
-    - ``missing``: the number of calls that got no reply.
-    - ``worst``: the value if those calls are counted as the slowest, or None if the value would be one of them.
-    - ``at_least``: the value is a lower bound, because the measured activity had not finished.
-    - ``coverage``, ``complete``: how much of the data was observed. An incomplete number can fail an objective, but
-      cannot pass one.
-    - ``unjudged``: the reason why the number is not checked against any objective.
-    - ``capped``: the setting that limited a rate. A capped rate can pass an objective, but cannot fail one.
-    """
-
-    value: float | None
-    unit: str
-    low: float | None
-    high: float | None
-    n: int
-    effective: t.NotRequired[int]
-    largest: t.NotRequired[float | None]
-    max: t.NotRequired[float | None]
-    missing: t.NotRequired[int]
-    worst: t.NotRequired[float | None]
-    at_least: t.NotRequired[bool]
-    coverage: t.NotRequired[str]
-    complete: t.NotRequired[bool]
-    unjudged: t.NotRequired[str]
-    capped: t.NotRequired[str]
-
-
 def _rounded(value: float | None) -> float | None:
     """Round to six significant digits, which is more precise than any of our clocks."""
     return None if value is None else float(f"{value:.6g}")
 
 
-def number(value: float | None, unit: str, n: int = 1, low: float | None = None, high: float | None = None) -> Number:
-    """Build a Number. A ``value`` of None means that nothing was measured."""
-    return {"value": _rounded(value), "unit": unit, "low": _rounded(low), "high": _rounded(high), "n": n}
+def number(value: float | None, unit: str, n: int = 1, low: float | None = None, high: float | None = None) -> Figure:
+    """Build a Figure. A ``value`` of None means that nothing was measured."""
+    return Figure(value=_rounded(value), unit=unit, low=_rounded(low), high=_rounded(high), n=n)
 
 
 def quantile_number(
     values: Sequence[float], ordered: Sequence[float], q: float, unit: str, regular: Collection[int] = ()
-) -> Number:
-    """Return quantile ``q`` with its confidence interval, as a Number.
+) -> Figure:
+    """Return quantile ``q`` with its confidence interval, as a Figure.
 
     ``values`` are the samples in measurement order, and ``ordered`` the same samples sorted. ``regular`` holds the
     indexes of samples that were delayed by a periodic stall.
@@ -77,11 +44,11 @@ def quantile_number(
     low, high, effective = quantile_interval(values, ordered, q, regular)
     result = number(quantile(ordered, q), unit, len(ordered), low, high)
     if effective < len(ordered):
-        result["effective"] = effective
+        result.effective = effective
         if high is None and len(ordered) >= samples_to_bound(q):
-            result["largest"] = _rounded(ordered[-1])
+            result.largest = _rounded(ordered[-1])
     if not has_enough_samples(len(ordered), q):
-        result["max"] = _rounded(ordered[-1])
+        result.max = _rounded(ordered[-1])
     return result
 
 
@@ -90,15 +57,15 @@ def has_enough_samples(samples: int, q: float) -> bool:
     return q <= PERCENTILES["p50"] or samples >= samples_to_bound(q)
 
 
-def mean_number(values: Sequence[float], unit: str) -> Number:
-    """Return the mean of samples in measurement order, with its confidence interval, as a Number."""
+def mean_number(values: Sequence[float], unit: str) -> Figure:
+    """Return the mean of samples in measurement order, with its confidence interval, as a Figure."""
     if not values:
         return number(None, unit, 0)
     mean, low, high = mean_interval(values)
     return number(mean, unit, len(values), low, high)
 
 
-def rate_number(moments: Sequence[float], since: float, unit: str) -> Number:
+def rate_number(moments: Sequence[float], since: float, unit: str) -> Figure:
     """Return the rate of events per second, given the event times ``moments`` and the start time ``since``.
 
     The confidence interval comes from the mean gap between events. The result is rounded to match the interval's width.
@@ -119,9 +86,7 @@ def rate_number(moments: Sequence[float], since: float, unit: str) -> Number:
     return number(rate, unit, len(ordered), low, high)
 
 
-def summary(
-    values: Iterable[float], unit: str, *, mean: bool = True, regular: Collection[int] = ()
-) -> dict[str, Number]:
+def summary(values: Iterable[float], unit: str, *, mean: bool = True, regular: Collection[int] = ()) -> Spread:
     """Return the percentiles, ``min``, ``max`` and (unless ``mean`` is false) ``mean`` of samples in measurement order.
 
     ``regular`` holds the indexes of samples that were delayed by a periodic stall (see stalls.py). The minimum and
@@ -129,15 +94,16 @@ def summary(
     """
     measured = list(values)
     ordered = sorted(measured)
-    result = {name: quantile_number(measured, ordered, q, unit, regular) for name, q in PERCENTILES.items()}
-    result["min"] = number(ordered[0] if ordered else None, unit, len(ordered))
-    result["max"] = number(ordered[-1] if ordered else None, unit, len(ordered))
-    if mean:
-        result["mean"] = mean_number(measured, unit)
-    return result
+    percentiles = {name: quantile_number(measured, ordered, q, unit, regular) for name, q in PERCENTILES.items()}
+    return Spread(
+        **percentiles,
+        min=number(ordered[0] if ordered else None, unit, len(ordered)),
+        max=number(ordered[-1] if ordered else None, unit, len(ordered)),
+        mean=mean_number(measured, unit) if mean else ABSENT,
+    )
 
 
-def latency_summary(times: Sequence[float], missing: int, periodic_indexes: Collection[int] = ()) -> dict[str, Number]:
+def latency_summary(times: Sequence[float], missing: int, periodic_indexes: Collection[int] = ()) -> Spread:
     """Return the summary() of the latencies, in ms, of the calls that were answered.
 
     ``missing`` is the number of calls that got no reply. If there are any, each statistic also gets a worst-case value,
@@ -146,14 +112,14 @@ def latency_summary(times: Sequence[float], missing: int, periodic_indexes: Coll
     distribution = summary(times, "ms", regular=periodic_indexes)
     if missing:
         ordered = sorted(times)
-        for name, statistic in distribution.items():
+        for name, statistic in distribution.statistics.items():
             rank = 1 if name == "min" else nearest_rank(len(ordered) + missing, PERCENTILES.get(name, 1.0))
-            statistic["missing"] = missing
-            statistic["worst"] = _rounded(ordered[rank - 1]) if rank <= len(ordered) else None
+            statistic.missing = missing
+            statistic.worst = _rounded(ordered[rank - 1]) if rank <= len(ordered) else None
     return distribution
 
 
-def censored(spread: dict[str, Number], least: float | None) -> dict[str, Number]:
+def censored(spread: Spread, least: float | None) -> Spread:
     """Mark the statistics in a summary() that are only lower bounds, because timings were cut short. Return it.
 
     ``least`` is the censoring threshold: a timing at or above it may have been cut short. Pass None if none were.
@@ -161,13 +127,13 @@ def censored(spread: dict[str, Number], least: float | None) -> dict[str, Number
     least = _rounded(least)  # the summary's values are rounded, so round the threshold in the same way
     if least is None:
         return spread
-    for name, statistic in spread.items():
-        ends = (statistic["value"], statistic["high"], statistic.get("largest"))
+    for name, statistic in spread.statistics.items():
+        ends = (statistic.value, statistic.high, statistic.largest)
         if name == "mean" or any(end is not None and end >= least for end in ends):
-            statistic["high"] = None
-            statistic.pop("largest", None)
-        if (statistic.get("max") or 0.0) >= least and (statistic["value"] or 0.0) < least:
-            del statistic["max"]  # the maximum is only a lower bound here, so it cannot replace the percentile
-        if statistic["value"] is not None and (name == "mean" or statistic["value"] >= least):
-            statistic["at_least"] = True
+            statistic.high = None
+            statistic.largest = ABSENT
+        if (statistic.max or 0.0) >= least and (statistic.value or 0.0) < least:
+            statistic.max = ABSENT  # the maximum is only a lower bound here, so it cannot replace the percentile
+        if statistic.value is not None and (name == "mean" or statistic.value >= least):
+            statistic.at_least = True
     return spread

@@ -10,7 +10,8 @@ import typing as t
 from collections import Counter
 
 from ...api.worker_limits import MAX_REPLY_BYTES
-from ...stats.summaries import Number, number
+from ...records.figures import Figure
+from ...stats.summaries import number
 from ..polling.record_watch import REMOVED
 from .container_history import RunHistory
 
@@ -31,16 +32,16 @@ class Failing(t.TypedDict):
     services: int
     seconds: float
     ended: int
-    replacements: Number
+    replacements: Figure
     replicas: int
     occupied: float | None
     records: int
     leak_age: float
     leaked: int | None
     unreported: int
-    leak_rate: Number
+    leak_rate: Figure
     fullest_node: str | None
-    reply_limit_in: Number
+    reply_limit_in: Figure
 
 
 def measure(

@@ -16,8 +16,9 @@ from collections import Counter, defaultdict
 from ...api.errors import WarrenError
 from ...records import journal
 from ...records.container_ids import service_histories
+from ...records.figures import Figure, Spread
 from ...records.run_names import index_of, run_id_of
-from ...stats.summaries import Number, censored, number, summary
+from ...stats.summaries import censored, number, summary
 from ...text.failure_reasons import generalise
 from ...text.units import pluralize
 from ..checks import lost_writes
@@ -71,10 +72,10 @@ class _SchedulerSummary(t.TypedDict):
 
     ticks: int
     largest: int
-    placing: Number
+    placing: Figure
     rows: list[TickRow]
-    duration: Number
-    rate: Number
+    duration: Figure
+    rate: Figure
 
 
 @dataclasses.dataclass(frozen=True)
@@ -651,7 +652,7 @@ def _by_slot(tracker: _ContainerTracker) -> dict[Slot, list[ContainerRecord]]:
     return records
 
 
-def _create_to_running(times: _Times) -> dict[str, Number]:
+def _create_to_running(times: _Times) -> Spread:
     """Summarize how long containers took from creation to running, with lower bounds for the polling error.
 
     An unusually long gap between two polls affects only the containers that started during that gap.

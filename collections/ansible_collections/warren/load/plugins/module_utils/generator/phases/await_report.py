@@ -22,8 +22,8 @@ from ..polling.observing import is_running, nanoseconds, ready_workers
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
+    from ...records.figures import Spread
     from ...records.messages import ContainerRecord, NodeRecord
-    from ...stats.summaries import Number
     from .await_pace import Unlisted
 
 ROW_SECONDS = 5.0  # default number of seconds covered by each row of the container timeline
@@ -130,7 +130,7 @@ def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[
     }
 
 
-def add_tick_intervals(spread: dict[str, Number], count: int, period: float | None = None) -> dict[str, Number]:
+def add_tick_intervals(spread: Spread, count: int, period: float | None = None) -> Spread:
     """Add confidence intervals to the scheduling latency statistics in ``spread``, in place, and return ``spread``.
 
     ``count`` is the number of scheduler passes, which is the effective sample size. ``period`` is the time between
@@ -150,7 +150,7 @@ def add_tick_intervals(spread: dict[str, Number], count: int, period: float | No
     return spread
 
 
-def adjust_for_polling(spread: dict[str, Number], between: float | None) -> dict[str, Number]:
+def adjust_for_polling(spread: Spread, between: float | None) -> Spread:
     """Adjust the time statistics in ``spread`` for polling error, in place, and return ``spread``.
 
     ``between`` is the poll interval in seconds. An event may be seen up to one interval late, so each lower bound is

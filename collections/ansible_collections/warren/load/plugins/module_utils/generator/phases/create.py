@@ -14,7 +14,8 @@ import typing as t
 from collections import Counter
 
 from ...api.errors import text_of
-from ...stats.summaries import Number, rate_number, summary
+from ...records.figures import Figure, Spread
+from ...stats.summaries import rate_number, summary
 from ..engine.arrivals import schedule
 from ..engine.calls import closed_loop, describe_by_type, open_loop
 from ..engine.generator_audit import Audit
@@ -269,7 +270,7 @@ def _planned_time(creates: int, rate: float) -> float:
     return creates / rate if rate else 0.0
 
 
-def _rate(finish_times: list[float], since: float, planned: float) -> Number:
+def _rate(finish_times: list[float], since: float, planned: float) -> Figure:
     """Return the number of services created per second, averaged over at least ``planned`` seconds."""
     return rate_number(finish_times, min(since, max(finish_times, default=0.0) - planned), "1/s")
 
@@ -283,7 +284,7 @@ def _kept_up(rows: list[_Row], rate: float) -> bool:
     return elapsed <= max(SCHEDULE_TOLERANCE * len(rows) / rate, SCHEDULE_TOLERANCE * (len(rows) - 1) / rate + fastest)
 
 
-def _summarize_times(times: list[float], sent_count: int) -> dict[str, Number]:
+def _summarize_times(times: list[float], sent_count: int) -> Spread:
     """Summarize the durations of the successful create calls, in ms.
 
     If any call failed, the summary is marked as incomplete, so that it cannot pass an objective.

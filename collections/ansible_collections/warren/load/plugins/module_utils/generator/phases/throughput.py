@@ -63,7 +63,7 @@ if t.TYPE_CHECKING:
 
     from ...api.client import Client
     from ...api.cluster import Cluster
-    from ...stats.summaries import Number
+    from ...records.figures import Figure
     from ..engine.reporter import Reporter
     from ..engine.samples import SampleTable
 
@@ -184,7 +184,7 @@ class _Loop:
     share: CpuShareMeter
 
     @functools.cached_property
-    def rate(self) -> Number:
+    def rate(self) -> Figure:
         """Return the answered calls per second, with a confidence interval based on the gaps between replies."""
         rate_from_gaps = rate_number(self.recording.answered().done, 0.0, "1/s")
         return number(self.achieved_rate(), "1/s", rate_from_gaps["n"], rate_from_gaps["low"], rate_from_gaps["high"])

@@ -12,7 +12,8 @@ import math
 import typing as t
 
 from ...api.errors import ABOUT_LEADER, facts_of
-from ...stats.summaries import Number, summary
+from ...records.figures import Spread
+from ...stats.summaries import summary
 from ..engine.fault_marks import read_episodes
 
 if t.TYPE_CHECKING:
@@ -31,7 +32,7 @@ class PeriodCalls(t.TypedDict):
 
     calls: int
     failed: int
-    response_time: dict[str, Number]
+    response_time: Spread
 
 
 class AroundFault(t.TypedDict):

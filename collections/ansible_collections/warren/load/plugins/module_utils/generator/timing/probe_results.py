@@ -13,8 +13,9 @@ import typing as t
 from collections import Counter
 
 from ...api.timers import SCHEDULER_TICK
+from ...records.figures import Figure
 from ...stats.periods import timer_period
-from ...stats.summaries import Number, censored, number, rate_number, summary
+from ...stats.summaries import censored, number, rate_number, summary
 from ...text.units import pluralize
 from ..polling.observing import most_frequent
 
@@ -128,7 +129,7 @@ def add_scheduler_ticks(calls: dict[str, t.Any]) -> dict[str, t.Any]:
     return calls
 
 
-def _create_rate(probes: Sequence[Probe], times: Sequence[float]) -> Number:
+def _create_rate(probes: Sequence[Probe], times: Sequence[float]) -> Figure:
     """Estimate the create rate, per second, if the probe services had been created back to back.
 
     Probes are scheduled in time slots. A slow create counts once for each slot that it occupied, so that slow periods

@@ -20,8 +20,9 @@ from collections import defaultdict
 from itertools import accumulate, pairwise
 from statistics import median
 
+from ....module_utils.records.figures import Spread
 from ....module_utils.records.measurement import count_at, require, rows_at, text_at, tree_at, value_at
-from ....module_utils.stats.summaries import Number, summary
+from ....module_utils.stats.summaries import summary
 from ....module_utils.text.units import number, truncate_list
 from ...results.model import Measurements
 from .container_records import RecordedService, RunContainers, Watch
@@ -327,7 +328,7 @@ def _annotated_count(
     return {"value": value, "unit": unit, "low": None, "high": None, "n": 1, "coverage": coverage, "complete": not gaps}
 
 
-def _with_clock_uncertainty(distribution: dict[str, Number], uncertainty: float | None) -> dict[str, Number]:
+def _with_clock_uncertainty(distribution: Spread, uncertainty: float | None) -> Spread:
     """Widen each duration's confidence interval by ``uncertainty``, the uncertainty in seconds of the clock offset.
 
     If ``uncertainty`` is None, only note that the clocks were not compared.

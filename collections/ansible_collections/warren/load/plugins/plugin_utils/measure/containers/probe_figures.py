@@ -15,8 +15,9 @@ import typing as t
 from collections.abc import Iterable
 
 from ....module_utils.generator.phases.await_report import add_tick_intervals
+from ....module_utils.records.figures import Spread
 from ....module_utils.records.measurement import count_at, read, require, text_at, tree_at, value_at
-from ....module_utils.stats.summaries import Number, number
+from ....module_utils.stats.summaries import number
 from ...results.model import Measurements
 from ..rounds import duration_sort_key, with_caveats
 
@@ -62,7 +63,7 @@ def with_overall_latency(
     latency includes the backlog from its burst of creates, which grows with the scale. It is therefore considered only
     if ``with_burst`` is true, or if some of the main load's containers were never placed.
     """
-    load_latency = t.cast(dict[str, Number], copy.deepcopy(await_step["scheduling_latency"]))
+    load_latency = t.cast(Spread, copy.deepcopy(await_step["scheduling_latency"]))
     period = max(filter(None, (value_at(probes, "scheduler_period") for probes in probes_by_step)), default=None)
     # The scheduler's period determines the width of a scheduling latency's confidence interval.
     # If the scheduler's period was not measured, the longest scheduling latency of a probe service approximates it.

@@ -14,9 +14,10 @@ import typing as t
 
 from ....module_utils.api.timers import NODE_DOWN_WITHIN
 from ....module_utils.node.faults.fault_kinds import FATAL, UNRESPONSIVE_KINDS
+from ....module_utils.records.figures import Figure
 from ....module_utils.records.measurement import lookup, require, rows_at, text_at, value_at
 from ....module_utils.stats.outages import first_new_leader
-from ....module_utils.stats.summaries import Number, number
+from ....module_utils.stats.summaries import number
 from ...results.model import Measurements
 from ..clocks import Clocks
 from . import fault_restarts
@@ -226,7 +227,7 @@ def loss(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str] = 
         and (fault["end"] is None or fault["end"] - fault["start"] >= NODE_DOWN_WITHIN)
     ]
 
-    def time_until(moment: float | None, n: int) -> Number:
+    def time_until(moment: float | None, n: int) -> Figure:
         if moment is None or n == 0:
             return number(None, "s", 0)
         seconds = moment - began
@@ -254,7 +255,7 @@ def loss(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str] = 
     }
 
 
-def _time_to_return(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str]) -> Number:
+def _time_to_return(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str]) -> Figure:
     """Return the longest time from a fault's end until a silenced worker was back; a lower bound if one never was."""
     return_times, delays, open_delays = recovery.get("back", {}), [], []
     for fault in faults:
@@ -301,7 +302,7 @@ def _refined_start(fault: Fault, probe: OutagePolls) -> tuple[float, float] | No
     return None
 
 
-def _duration_with_bounds(seconds: float | None, resolution: float, uncertainty: float | None) -> Number:
+def _duration_with_bounds(seconds: float | None, resolution: float, uncertainty: float | None) -> Figure:
     if seconds is None:
         return number(None, "s", 0)
     clock_error = uncertainty or 0.0

@@ -9,8 +9,9 @@ import typing as t
 from collections.abc import Iterator, Mapping, Sequence
 
 from ....module_utils.node.processes.start_crash import StartCrash
+from ....module_utils.records.figures import Figure
 from ....module_utils.records.measurement import lookup, require, rows_at, text_at, tree_at, value_at
-from ....module_utils.stats.summaries import Number, number
+from ....module_utils.stats.summaries import number
 from ....module_utils.text.units import pluralize
 from ...results.model import Measurements
 
@@ -72,7 +73,7 @@ def figures(faults: Sequence[Mapping[str, object]], recovery: object) -> Measure
     }
 
 
-def _longest_restart_time(restarts: Sequence[ManagerRestart]) -> Number:
+def _longest_restart_time(restarts: Sequence[ManagerRestart]) -> Figure:
     slowest = max(restarts, key=lambda restart: restart.seconds)
     uncertainty = value_at(slowest.fault, "uncertainty") or 0.0
     last_behind = (value_at(slowest.polls, "behind_at") or 0.0) - require(slowest.fault, "end")

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node.profiler.profiling import MOMENTS
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number
+from ansible_collections.warren.load.plugins.module_utils.records.figures import Figure
 from ansible_collections.warren.load.plugins.plugin_utils.results import model
 from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
 from ansible_collections.warren.load.tests.support.stored_runs import UNPACKED, leaves
@@ -55,7 +55,7 @@ def test_the_types_have_the_keys_of_the_schema(typed, described):
 
 
 def test_the_schema_allows_every_key_of_a_number():
-    assert set(Number.__annotations__) <= set(SCHEMA["$defs"]["number"]["properties"])
+    assert set(Figure.__annotations__) <= set(SCHEMA["$defs"]["number"]["properties"])
 
 
 def test_the_schema_allows_every_moment_of_a_profile():

@@ -1,0 +1,24 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How the cluster's start went."""
+
+from __future__ import annotations
+
+from ..record import Record
+
+
+class FailedStart(Record):
+    pass
+
+
+class StartCrashRow(Record):
+    pass
+
+
+class ManagerStarts(Record):
+    pass
+
+
+class ContainerTrial(Record):
+    pass

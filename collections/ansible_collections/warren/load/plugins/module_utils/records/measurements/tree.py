@@ -1,0 +1,72 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""All measurements of a run."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from ..record import ABSENT, Record
+from .calls import LatencyResult, RpcTotals, ThroughputResult
+from .capacity import CapacityResult
+from .checks import Agreement, DefectSigns, Failing, Invariants, LostWorkers, Replies, SideEffects
+from .containers import Containers, FailedStarts, KillContainersResult, Retired, UnstartableResult
+from .defects import DefectRow
+from .faults import AuditWritesResult, Failover, InjectedFaults, Loss, ProbeResult, RecoveryResult
+from .profiles import Profiles, Site
+from .resources import Cost, HollowStats, Kept, Leaks, Published, Resources
+from .rollouts import RollingUpdateResult, ScaleResult
+from .services import AwaitResult, CleanupResult, CreateResult, DeleteResult, HoldResult, SettleResult
+from .start import ContainerTrial, FailedStart, ManagerStarts, StartCrashRow
+
+
+class Measurements(Record):
+    """A section is empty if the run did not measure it."""
+
+    containers: Containers = ABSENT
+    invariants: Invariants = ABSENT
+    agreement: Agreement = ABSENT
+    container_trial: ContainerTrial = ABSENT
+    manager_starts: ManagerStarts = ABSENT
+    start: FailedStart = ABSENT
+    start_crashes: Sequence[StartCrashRow] = ABSENT
+    failed_starts: FailedStarts = ABSENT
+    retired: Retired = ABSENT
+    workers: LostWorkers = ABSENT
+    failing: Failing = ABSENT
+    defect_signs: DefectSigns = ABSENT
+    rpcs: RpcTotals = ABSENT
+    sites: Sequence[Site] = ABSENT
+    capture_errors: Sequence[str] = ABSENT
+    leaks: Leaks = ABSENT
+    kept: Kept = ABSENT
+    side_effects: SideEffects = ABSENT
+    delete: DeleteResult = ABSENT
+    scale: ScaleResult = ABSENT
+    rolling_update: RollingUpdateResult = ABSENT
+    kill_containers: KillContainersResult = ABSENT
+    unstartable: UnstartableResult = ABSENT
+    settle: SettleResult = ABSENT
+    capacity: CapacityResult = ABSENT
+    recovery: RecoveryResult = ABSENT
+    loss: Loss = ABSENT
+    probe: ProbeResult = ABSENT
+    audit_writes: AuditWritesResult = ABSENT
+    faults: InjectedFaults = ABSENT
+    failover: Failover = ABSENT
+    create: CreateResult = ABSENT
+    await_: AwaitResult = ABSENT
+    hold: HoldResult = ABSENT
+    latency: LatencyResult = ABSENT
+    replies: Replies = ABSENT
+    throughput: ThroughputResult = ABSENT
+    resources: Resources = ABSENT
+    cost: Cost = ABSENT
+    published: Published = ABSENT
+    cleanup: CleanupResult = ABSENT
+    hollow: HollowStats = ABSENT
+    profiles: Profiles = ABSENT
+    defects: Mapping[str, DefectRow] = ABSENT
+    # The measurements of the steps that are reported separately, by key. Each is the result of the step's phase.
+    steps: Mapping[str, dict[str, object]] = ABSENT
