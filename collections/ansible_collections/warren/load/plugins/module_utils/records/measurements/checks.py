@@ -5,32 +5,246 @@
 
 from __future__ import annotations
 
-from ..record import Record
+import typing as t
+from collections.abc import Mapping, Sequence
+
+from ..figures import (
+    CallCount,
+    ContainerCount,
+    Count,
+    Counts,
+    CreationCount,
+    Figure,
+    NodeCount,
+    Percent,
+    RecordCount,
+    Seconds,
+    SecondsFigure,
+    ServiceCount,
+    Text,
+)
+from ..record import ABSENT, Record
+from ..shapes import Unit
 
 
-class Replies(Record):
-    pass
+class Unreadable(Record):
+    """The records of one source that a parser could not read."""
+
+    count: RecordCount = ABSENT
+    source: str = ABSENT
+    host: str = ABSENT
+    process: str = ABSENT
+    example: str = ABSENT
 
 
-class Invariants(Record):
-    pass
+class _Replies(Record):
+    answered: CallCount = ABSENT
+    checked: CallCount = ABSENT
+    lag_allowed: Seconds = ABSENT
+    read_back: CreationCount = ABSENT
+    methods: Sequence[str] = ABSENT  # the RPCs of the wrong replies
+    fields: Sequence[str] = ABSENT
+    examples: Sequence[str] = ABSENT
+
+
+class Replies(_Replies):
+    """The replies that one step checked."""
+
+    wrong: CallCount = ABSENT  # None if none was checked
+
+
+class RunReplies(_Replies):
+    wrong: t.Annotated[Figure, Unit("calls")] = ABSENT
+
+
+class _Invariants(Record):
+    containers_ended: ContainerCount = ABSENT
+    containers_extra: ContainerCount = ABSENT
+    containers_missing: ContainerCount = ABSENT
+    containers_running: ContainerCount = ABSENT
+    containers_skipped: ContainerCount = ABSENT
+    containers_moved: ContainerCount = ABSENT
+    services: ServiceCount = ABSENT
+    creates_lost: ServiceCount = ABSENT
+    deletes_lost: ServiceCount = ABSENT
+    writes_lost: t.Annotated[Figure, Unit("services")] = ABSENT
+    examples: Mapping[str, Sequence[str]] = ABSENT  # under "lost", "undeleted", "containers" and "skipped"
+    changed_services: Sequence[int] = ABSENT  # their indexes
+    workers_ready: t.Optional[Sequence[str]] = ABSENT  # None if the nodes were not listed
+    unreadable: Sequence[Unreadable] = ABSENT
+
+
+class Invariants(_Invariants):
+    """The violations that one final check found. The `cleanup` module's documentation describes each field."""
+
+    containers_changed: ContainerCount = ABSENT
+
+
+class RunInvariants(_Invariants):
+    containers_changed: t.Annotated[Figure, Unit("containers")] = ABSENT
+
+
+class ManagerDifference(Record):
+    """The number of records in which a manager differs from the leader, and one example."""
+
+    manager: str
+    kind: str
+    id: str
+    service: str
+    missing_on: str  # the manager that lacks the record, if one does
+    records: t.Annotated[int, Unit("records")]
+    fields: Sequence[str]  # without their values, which may be secret
 
 
 class Agreement(Record):
-    pass
+    differing: t.Annotated[Figure, Unit("records")] = ABSENT
+    leader: str = ABSENT
+    compared: Sequence[str] = ABSENT  # the followers that agree or differ
+    undecided: Sequence[str] = ABSENT  # those that did not answer, or were still catching up at the timeout
+    refusing: Sequence[str] = ABSENT  # those that leave reads to the leader
+    differences: Sequence[ManagerDifference] = ABSENT
 
 
-class SideEffects(Record):
-    pass
+class Harm(Record):
+    """What happened to one service during a step, beyond what the step asked for."""
+
+    service: str
+    written: bool  # whether the step wrote to this service
+    gone: bool
+    stopped: t.Annotated[int, Unit("containers")]
+    added: t.Annotated[int, Unit("containers")]
+    fields: Sequence[str]
+
+
+class _SideEffects(Record):
+    phase: str = ABSENT
+    # The indexes of the harmed services, without those whose containers change by themselves.
+    prompted: t.Optional[Sequence[int]] = ABSENT
+    examples: Sequence[Harm] = ABSENT
+
+
+class SideEffects(_SideEffects):
+    """The side effects of one step, as a final check counted them."""
+
+    harmed: ServiceCount = ABSENT
+
+
+class JudgedSideEffects(_SideEffects):
+    harmed: t.Annotated[Figure, Unit("services")] = ABSENT
 
 
 class Failing(Record):
-    pass
+    """The services that are expected to fail. The `cleanup` module's documentation describes each field."""
+
+    services: ServiceCount = ABSENT
+    ended: ContainerCount = ABSENT
+    replicas: ContainerCount = ABSENT
+    occupied: Percent = ABSENT
+    fullest_node: Text = ABSENT
+    seconds: Seconds = ABSENT
+    leak_age: Seconds = ABSENT
+    reply_limit_in: SecondsFigure = ABSENT
+    replacements: t.Annotated[Figure, Unit("1/min")] = ABSENT
+    leak_rate: t.Annotated[Figure, Unit("1/min")] = ABSENT
+    records: RecordCount = ABSENT
+    leaked: RecordCount = ABSENT
+    unreported: RecordCount = ABSENT
+
+
+class RacingWrite(Record):
+    """Its times are in ms since the race's first write was sent."""
+
+    kind: str
+    fields: Mapping[str, object]
+    outcome: str
+    sent: float
+    answered: float
+
+
+class RacedService(Record):
+    image: str
+    env: Mapping[str, str]
+
+
+class Race(Record):
+    """Two writes that overlapped, and the record that they left, if any."""
+
+    service: str
+    writes: Sequence[RacingWrite]
+    record: t.Optional[RacedService]
+
+
+class Races(Record):
+    """How many races of two updates, and of an update and a delete, were checked, and how many lost a write."""
+
+    updates: Count = ABSENT
+    deletes: Count = ABSENT
+    lost: Count = ABSENT
+    wrong_replies: Count = ABSENT
+    examples: Sequence[Race] = ABSENT
+
+
+class ReadBack(Record):
+    """What the read-back of the canaries covered."""
+
+    creates: CreationCount = ABSENT  # how many were read back
+    missed: CreationCount = ABSENT  # how many of those were not found
+    listed: CreationCount = ABSENT  # how many canaries the first list was expected to contain
+    lives: CreationCount = ABSENT  # how many were read back after every write; 0 if a list was missing or too short
+    removed: bool = ABSENT  # whether all canaries are gone again
+    races: Races = ABSENT
+    replies: Replies = ABSENT
+
+
+class FirstPlacement(Record):
+    """Where the replicas of new services were placed, up to the first fault."""
+
+    services: Count = ABSENT
+    spread: Count = ABSENT  # the services that did not land entirely on the same node as the previous one
+    containers: Count = ABSENT
+    nodes: Count = ABSENT
+    unequal: Count = ABSENT  # the workers that a scheduler may rightly use less
+
+
+class Commands(Record):
+    """The services that were sent with a command, and those of them for which Warren returns none."""
+
+    sent: Count = ABSENT
+    dropped: Count = ABSENT
+
+
+class HeartbeatCommits(Record):
+    """The leader's commits while workers reported containers that did not change."""
+
+    containers: Count = ABSENT
+    reports: Count = ABSENT
+    acknowledged: Count = ABSENT
+    commits: Count = ABSENT
+    others: Count = ABSENT  # about how many of them our writes and the nodes' own records explain
+    others_most: Count = ABSENT
 
 
 class DefectSigns(Record):
-    pass
+    placement: FirstPlacement = ABSENT
+    first_replicas: Counts = ABSENT  # by worker, without the unequal ones
+    commands: Commands = ABSENT
+    heartbeats: HeartbeatCommits = ABSENT
+    revived: RecordCount = ABSENT
+    races: Races = ABSENT
+
+
+class FinalCheck(Record):
+    """The part of a step's result that the final checks give."""
+
+    invariants: Invariants = ABSENT
+    agreement: Agreement = ABSENT
+    failing: Failing = ABSENT
+    defect_signs: DefectSigns = ABSENT
+    side_effects: Mapping[str, SideEffects] = ABSENT  # by the step's key
+    replies: Replies = ABSENT
 
 
 class LostWorkers(Record):
-    pass
+    lost: NodeCount = ABSENT
+    lost_names: Sequence[str] = ABSENT
+    silent: t.Annotated[Mapping[str, int], Unit("s")] = ABSENT  # the longest time with the same last heartbeat

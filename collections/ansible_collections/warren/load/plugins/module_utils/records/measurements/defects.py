@@ -5,8 +5,17 @@
 
 from __future__ import annotations
 
-from ..record import Record
+import typing as t
+
+from ..figures import Whole
+from ..record import ABSENT, Record
 
 
 class DefectRow(Record):
-    pass
+    """What the run saw of a known defect. It showed in ``count`` of its chances (``of``)."""
+
+    state: t.Literal["seen", "absent", "not tested"]
+    count: Whole = ABSENT
+    of: Whole = ABSENT
+    doubtful: bool = ABSENT  # its symptom showed, but a crash or failed heartbeats may explain that
+    note: str

@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from ..record import ABSENT, Record
 from .calls import LatencyResult, RpcTotals, ThroughputResult
 from .capacity import CapacityResult
-from .checks import Agreement, DefectSigns, Failing, Invariants, LostWorkers, Replies, SideEffects
+from .checks import Agreement, DefectSigns, Failing, JudgedSideEffects, LostWorkers, RunInvariants, RunReplies
 from .containers import Containers, FailedStarts, KillContainersResult, Retired, UnstartableResult
 from .defects import DefectRow
 from .faults import AuditWritesResult, Failover, InjectedFaults, Loss, ProbeResult, RecoveryResult
@@ -25,7 +25,7 @@ class Measurements(Record):
     """A section is empty if the run did not measure it."""
 
     containers: Containers = ABSENT
-    invariants: Invariants = ABSENT
+    invariants: RunInvariants = ABSENT
     agreement: Agreement = ABSENT
     container_trial: ContainerTrial = ABSENT
     manager_starts: ManagerStarts = ABSENT
@@ -41,7 +41,7 @@ class Measurements(Record):
     capture_errors: Sequence[str] = ABSENT
     leaks: Leaks = ABSENT
     kept: Kept = ABSENT
-    side_effects: SideEffects = ABSENT
+    side_effects: JudgedSideEffects = ABSENT
     delete: DeleteResult = ABSENT
     scale: ScaleResult = ABSENT
     rolling_update: RollingUpdateResult = ABSENT
@@ -59,7 +59,7 @@ class Measurements(Record):
     await_: AwaitResult = ABSENT
     hold: HoldResult = ABSENT
     latency: LatencyResult = ABSENT
-    replies: Replies = ABSENT
+    replies: RunReplies = ABSENT
     throughput: ThroughputResult = ABSENT
     resources: Resources = ABSENT
     cost: Cost = ABSENT
