@@ -22,7 +22,7 @@ if t.TYPE_CHECKING:
     from pathlib import Path
 
     from ...records.container_ids import Journaling
-    from ...text.unreadable import UnreadableTally
+    from ...records.unreadable import UnreadableTally
 
     Check = Callable[[object], bool]
 

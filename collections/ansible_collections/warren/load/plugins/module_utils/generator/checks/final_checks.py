@@ -14,7 +14,7 @@ from ...api import call_times
 from ...api.errors import WarrenError
 from ...records import journal
 from ...records.run_names import run_id_of, run_id_of_failing
-from ...text.unreadable import UnreadableTally
+from ...records.unreadable import UnreadableTally
 from ..claims.claims import renewing
 from ..polling.observing import ELECTION_SECONDS, Observer, is_active, nanoseconds, ready_workers
 from ..polling.record_watch import Changes

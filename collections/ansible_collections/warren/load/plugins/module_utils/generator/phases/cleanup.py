@@ -16,8 +16,8 @@ from ...api.errors import WarrenError
 from ...records import journal
 from ...records.container_ids import nodes_of, service_histories
 from ...records.run_names import owning_run, run_id_of_canary, run_id_of_claim, run_id_of_node
+from ...records.unreadable import UnreadableTally
 from ...text.units import pluralize
-from ...text.unreadable import UnreadableTally
 from ..checks import canaries, read_back
 from ..checks.container_history import RunHistory
 from ..checks.events import read_intact

@@ -11,7 +11,7 @@ import time
 import typing as t
 
 from ...records.container_ids import ids_by_run
-from ...text.unreadable import UnreadableTally
+from ...records.unreadable import UnreadableTally
 from . import containerd, containers
 
 if t.TYPE_CHECKING:

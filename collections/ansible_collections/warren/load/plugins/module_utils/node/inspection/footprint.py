@@ -11,7 +11,7 @@ import struct
 import time
 from typing import IO, TYPE_CHECKING, NamedTuple, TypedDict
 
-from ...text.unreadable import UnreadableTally
+from ...records.unreadable import UnreadableTally
 from ..containers import containerd, containers, runtimes
 from ..processes.targets import Target, base_url, find, serves_metrics_page
 from ..sampler import metrics_page

@@ -18,8 +18,8 @@ from dataclasses import asdict
 from typing import TYPE_CHECKING
 
 from ...records import hollow_log
+from ...records.unreadable import UnreadableTally
 from ...text.units import all_of
-from ...text.unreadable import UnreadableTally
 from ..containers import containerd, containerd_events
 from ..processes import identity, supervision
 from ..processes.targets import Target, find, serves_metrics_page

@@ -11,8 +11,8 @@ import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 
+from ...records.unreadable import UnreadableTally
 from ...text.csv_cells import parse_cell, unescape_formula
-from ...text.unreadable import UnreadableTally
 from . import resource_sampling
 
 # Matches a timestamp. If one appears in the middle of a CSV line, two lines have run together.

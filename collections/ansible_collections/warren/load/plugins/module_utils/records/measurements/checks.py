@@ -25,16 +25,7 @@ from ..figures import (
 )
 from ..record import ABSENT, Record
 from ..shapes import Unit
-
-
-class Unreadable(Record):
-    """The records of one source that a parser could not read."""
-
-    count: RecordCount = ABSENT
-    source: str = ABSENT
-    host: str = ABSENT
-    process: str = ABSENT
-    example: str = ABSENT
+from ..unreadable import Unreadable
 
 
 class _Replies(Record):

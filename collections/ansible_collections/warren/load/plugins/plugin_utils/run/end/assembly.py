@@ -16,8 +16,8 @@ from ....module_utils.judge.conclusion import conclude_with_reason
 from ....module_utils.judge.model import Conclusion, Judgement
 from ....module_utils.judge.per_step import unused_id
 from ....module_utils.records.measurement import require, rows_at, texts_at, tree_at
+from ....module_utils.records.unreadable import UnreadableTally
 from ....module_utils.text.masking import NOTHING_KNOWN, Secrets
-from ....module_utils.text.unreadable import UnreadableTally
 from ...ansible_glue.shell import split_error
 from ...explain.families import histories
 from ...explain.families.findings import find

@@ -17,7 +17,7 @@ from ....module_utils.generator.checks.events import intact
 from ....module_utils.node.faults.fault_kinds import POWER_LOSS
 from ....module_utils.node.processes.loop_disk import DISK
 from ....module_utils.records import journal
-from ....module_utils.text.unreadable import UnreadableTally
+from ....module_utils.records.unreadable import UnreadableTally
 from ...measure.faults import file_check, write_check
 from ...measure.faults.fault_exits import stays_down
 from ...phases.step import Step

@@ -13,7 +13,7 @@ import typing as t
 from ....api.cluster import ENQUEUE_SLACK, ENQUEUE_TIMEOUT
 from ....api.schema import message
 from ....records.run_names import run_id_of, run_id_of_failing
-from ....text.unreadable import UnreadableTally
+from ....records.unreadable import UnreadableTally
 from ...checks import write_audit
 from ...checks.events import read_intact
 from ...checks.ledger import Ledger

@@ -25,7 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
     series_files,
 )
 from ansible_collections.warren.load.plugins.module_utils.node.system import journald, process_table
-from ansible_collections.warren.load.plugins.module_utils.text.unreadable import UnreadableTally
+from ansible_collections.warren.load.plugins.module_utils.records.unreadable import UnreadableTally
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.findings import find
 from ansible_collections.warren.load.plugins.plugin_utils.measure.processes import process_figures
 from ansible_collections.warren.load.plugins.plugin_utils.measure.processes.leaks import leaks

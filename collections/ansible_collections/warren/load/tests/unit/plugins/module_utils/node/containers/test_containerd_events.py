@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.containers import
 from ansible_collections.warren.load.plugins.module_utils.node.containers.containers_call import clean
 from ansible_collections.warren.load.plugins.module_utils.node.inspection import diagnostics, footprint
 from ansible_collections.warren.load.plugins.module_utils.node.system import commands
-from ansible_collections.warren.load.plugins.module_utils.text.unreadable import UnreadableTally
+from ansible_collections.warren.load.plugins.module_utils.records.unreadable import UnreadableTally
 
 COLLECTION = Path(__file__).parents[6]
 RECORDINGS = sorted((COLLECTION / "tests/unit/fixtures/ctr").glob("v*.json"))

@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.checks.ledge
 from ansible_collections.warren.load.plugins.module_utils.generator.engine import loop
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.generator.phases.faults.writes_at_risk import WritesAtRisk
-from ansible_collections.warren.load.plugins.module_utils.text.unreadable import UnreadableTally
+from ansible_collections.warren.load.plugins.module_utils.records.unreadable import UnreadableTally
 from ansible_collections.warren.load.tests.support.replicated_warren import Managers, status
 from ansible_collections.warren.load.tests.support.virtual_clock import VirtualClock
 

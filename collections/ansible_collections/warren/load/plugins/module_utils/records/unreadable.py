@@ -9,33 +9,45 @@ findings. A value that depends on unreadable records is marked as incomplete, so
 
 from __future__ import annotations
 
+import typing as t
 from collections.abc import Callable
-from typing import Any
 
-from . import untrusted
-from .masking import masked
+from ..text import untrusted
+from ..text.masking import masked
+from .record import ABSENT, Record
+from .shapes import Unit
 
 MAX_EXAMPLE_LENGTH = 240  # maximum length of an example record, in characters
+
+
+class Unreadable(Record):
+    """The records of one source that could not be parsed. An empty ``process`` means the host."""
+
+    count: t.Annotated[int, Unit("records")]
+    source: str
+    host: str = ABSENT
+    process: str = ABSENT
+    example: str = ABSENT
 
 
 class UnreadableTally:
     """Counts unreadable records by source and process, and keeps the first of each as an example."""
 
     def __init__(self) -> None:
-        self._rows: dict[tuple[str, str], dict[str, Any]] = {}
+        self._rows: dict[tuple[str, str], Unreadable] = {}
 
     def add(self, source: str, record: str, process: str = "", count: int = 1) -> None:
         """Count an unreadable record from ``source``, such as ``ctr events``. An empty ``process`` means the host."""
         if (source, process) not in self._rows:
             example = masked(untrusted.sanitise_line(" ".join(record.split())))
             example = example if len(example) <= MAX_EXAMPLE_LENGTH else example[: MAX_EXAMPLE_LENGTH - 1] + "…"
-            self._rows[source, process] = {"source": source, "process": process, "count": 0, "example": example}
-        self._rows[source, process]["count"] += count
+            self._rows[source, process] = Unreadable(source=source, process=process, count=0, example=example)
+        self._rows[source, process].count += count
 
     def callback_for(self, source: str) -> Callable[[str], None]:
         """Return a callback that a parser calls with each unreadable record from ``source``."""
         return lambda record: self.add(source, record)
 
-    def rows(self) -> list[dict[str, Any]]:
-        """Return ``{source, process, count, example}`` for each source that had unreadable records."""
+    def rows(self) -> list[Unreadable]:
+        """Return a row for each source that had unreadable records."""
         return list(self._rows.values())
