@@ -5,8 +5,118 @@
 
 from __future__ import annotations
 
-from ..record import Record
+import typing as t
+from collections.abc import Mapping, Sequence
+
+from ..figures import (
+    ContainerCount,
+    Count,
+    Figure,
+    Flag,
+    Megabytes,
+    MegabytesFigure,
+    Milliseconds,
+    Percent,
+    PercentFigure,
+    PerSecond,
+    Ratio,
+    Seconds,
+    Text,
+)
+from ..record import ABSENT, Record
+from ..shapes import Doc, Unit
+from .checks import Replies
+
+
+class SizeFailure(Record):
+    """A failure at one load size."""
+
+    cause: str
+    of: t.Annotated[str, Doc("What is to blame: warren, generator, hollow-workers or shared-cpu.")]
+    evidence: str
+    timed_out: t.Annotated[Flag, Doc("Of failed creates: whether all of them timed out.")] = ABSENT
+
+
+class SignRow(Record):
+    """A sign of strain: the share of its limit that was used, and the largest with which the size may double."""
+
+    name: str
+    used: Ratio
+    allowed: Ratio
+
+
+class NextStep(Record):
+    """The factor by which the size may grow, if it still grows, and what kept that factor below 2."""
+
+    factor: Ratio = ABSENT
+    limited_by: Text = ABSENT
+
+
+class SizeRow(Record):
+    """The trial of one load size."""
+
+    size: t.Annotated[int, Unit("1")]
+    nodes: t.Annotated[int, Unit("nodes")]
+    services: t.Annotated[int, Unit("services")]
+    containers: t.Annotated[int, Unit("containers")]
+    recovery: t.Annotated[bool, Doc("Whether it repeats a size that held, after a failure.")]
+    started: t.Annotated[float, Doc("Unix seconds")]
+    ended: t.Annotated[float, Doc("Unix seconds")]
+    per_node: ContainerCount = ABSENT
+    rate: PerSecond = ABSENT
+    commit_rate: PerSecond = ABSENT
+    latency_p50: Milliseconds = ABSENT
+    latency_p99: Milliseconds = ABSENT
+    commit_time: Milliseconds = ABSENT
+    scheduler_time: Seconds = ABSENT
+    duration: Seconds = ABSENT
+    cpu: Percent = ABSENT
+    cpu_wait: Percent = ABSENT
+    memory: Megabytes = ABSENT
+    failures: Sequence[SizeFailure]
+    signs: Sequence[SignRow] = ABSENT
+    next_step: NextStep = ABSENT
+
+
+class Growth(Record):
+    """How a measurement grows with the size."""
+
+    exponent: t.Annotated[Figure, Unit("1")]
+    superlinear: bool
+
+
+class Prediction(Record):
+    """What the growth curves expect at the size that the user asked for."""
+
+    size: Count = ABSENT
+    extrapolated: bool = ABSENT
+    memory: MegabytesFigure = ABSENT
+    cpu: PercentFigure = ABSENT
 
 
 class CapacityResult(Record):
-    pass
+    """The sizes that the search tried, and what follows from them."""
+
+    dimension: str = ABSENT
+    summary: str = ABSENT
+    gave_out: Text = ABSENT
+    cause: Text = ABSENT
+    ended: t.Annotated[str, Doc("Why the search ended early, if it did.")] = ABSENT
+    capped_by: str = ABSENT
+    replies: Replies = ABSENT
+    holds: Count = ABSENT
+    fails_at: Count = ABSENT
+    max_size: Count = ABSENT
+    predict: Count = ABSENT
+    budget: Seconds = ABSENT
+    seconds: Seconds = ABSENT
+    duration: Seconds = ABSENT
+    nodes: t.Annotated[Figure, Unit("nodes")] = ABSENT
+    services: t.Annotated[Figure, Unit("services")] = ABSENT
+    containers: t.Annotated[Figure, Unit("containers")] = ABSENT
+    rate: PerSecond = ABSENT
+    memory_limit: Megabytes = ABSENT
+    evidence: Sequence[str] = ABSENT
+    sizes: Sequence[SizeRow] = ABSENT
+    growth: Mapping[str, Growth] = ABSENT
+    prediction: Prediction = ABSENT

@@ -1,0 +1,64 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the module of a step returns."""
+
+from __future__ import annotations
+
+import typing as t
+from collections.abc import Mapping, Sequence
+
+from .audit import StepAudit
+from .figures import Text, Whole
+from .record import ABSENT, Record
+
+
+class Timeout(Record):
+    """A call that hung or timed out although the leader stayed. Times are Unix times."""
+
+    error: str
+    sent: float
+    failed: float
+
+
+class CallCounts(Record):
+    """The latencies and error counts of one RPC's calls. Errors are counted by their message."""
+
+    answered: Mapping[str, int] = ABSENT  # the latency histogram of the successful calls
+    failed: Mapping[str, int] = ABSENT
+    # Warren's fault: permanent errors, and calls that hung on every retry. Errors that a phase reports are left out.
+    refused: Mapping[str, int] = ABSENT
+    from_handler: t.Optional[Mapping[str, int]] = ABSENT  # Warren's fault unless the cluster was disturbed
+    timeouts: Sequence[Timeout] = ABSENT  # Warren's fault unless the cluster was overloaded
+    wrong: Mapping[str, int] = ABSENT  # the incorrect replies, by what was wrong
+    revived: Whole = ABSENT  # the retired records that were gone from one reply and back in a later one
+    checks: CallCounts = ABSENT  # the same for the calls of checks, if any of their failures may be Warren's fault
+
+
+class StepRecord(Record):
+    """The result of a step. It is empty if the run never reached the step."""
+
+    # None if the step failed. Its phase knows the type: see Phase.result_of().
+    measurements: t.Optional[dict[str, object]] = ABSENT
+    audit: StepAudit = ABSENT
+    stopped: Text = ABSENT  # why the step ended before it was done
+    problems: Sequence[str] = ABSENT
+    retries: Mapping[str, int] = ABSENT
+    rpcs: Mapping[str, CallCounts] = ABSENT
+    _full_disk: bool = ABSENT  # of the generator
+
+    # From Ansible and the controller.
+    msg: str = ABSENT
+    changed: bool = ABSENT
+    failed: bool = ABSENT
+    skipped: bool = ABSENT
+    skipped_for: Text = ABSENT  # the id of the step that gave up on the containers that this one needs
+    unreachable: bool = ABSENT
+
+    # From single phases.
+    _acknowledged_at: Sequence[float] = ABSENT  # probe: the Unix times at which the canaries' writes were answered
+    _stopping: Sequence[str] = ABSENT  # a rollout: the old containers whose stop the cleanup awaits
+    containers: dict[str, object] = ABSENT  # cleanup: the history of the run's containers
+    _retired: dict[str, object] = ABSENT  # cleanup: the containers that had to stop, by id
+    _unreported: dict[str, object] = ABSENT  # cleanup: those of them that Warren still lists as running
+    _reported: dict[str, object] = ABSENT  # cleanup: until when Warren reported containers as running
