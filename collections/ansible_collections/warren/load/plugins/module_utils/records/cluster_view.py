@@ -55,6 +55,20 @@ class RunLeftovers(Record):
     containers: int
 
 
+class ClaimRow(t.TypedDict):
+    """A run's claim on the cluster. generator/claims/claim.py describes the fields."""
+
+    service_id: str
+    run_id: str
+    owner: str
+    machine: str
+    pid: int
+    start: str
+    since: float
+    seconds: float
+    renewed: float
+
+
 class ClusterView(Record):
     """A snapshot of a cluster. ``time`` is the leader's clock, as of the latest heartbeat."""
 
@@ -79,20 +93,20 @@ class ClusterView(Record):
     container_records: Whole = ABSENT
     containers: Counts = ABSENT  # by actual state
     ended: Mapping[str, float] = ABSENT  # the age of the newest containers that have ended, by id
-    claims: Sequence[Mapping[str, object]] = ABSENT
+    claims: Sequence[ClaimRow] = ABSENT
     container_ids: Mapping[str, Sequence[str]] = ABSENT  # by run id
     _leader_ahead: Real = ABSENT  # seconds by which the leader's clock is ahead of this host's
     retries: Counts = ABSENT
 
 
-class MemoryNeed(Record):
+class MemoryNeed(t.TypedDict, total=False):
     """The memory needed by the containers and the memory available on one worker, in MB. Empty if unknown."""
 
-    name: str = ABSENT
-    needed: Whole = ABSENT
-    available: Whole = ABSENT
-    workers: Whole = ABSENT  # how many workers with containers share that memory, if several do
-    share: Real = ABSENT  # their share of all replicas, if the replicas are spread
+    name: str
+    needed: int
+    available: int
+    workers: int  # how many workers with containers share that memory, if several do
+    share: float  # their share of all replicas, if the replicas are spread
 
 
 class PreflightResult(ClusterView):

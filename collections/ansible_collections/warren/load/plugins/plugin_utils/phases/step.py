@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils.generator.checks.worker_memory import MemoryNeed
+from ...module_utils.records.cluster_view import MemoryNeed
 from ..settings.model import Settings
 
 

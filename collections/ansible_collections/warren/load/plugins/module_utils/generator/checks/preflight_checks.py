@@ -21,13 +21,13 @@ from ...node.symptoms import NO_CONNECTION, NO_WORKERS, WRONG_REPLY, Symptom, sy
 from ...records.host_report import worker_nodes
 from ...text.host_trouble import by_reason
 from ...text.units import clock, pluralize, truncate_list
-from .worker_memory import Forecast, MemoryNeed, SpreadClaim, shortage
+from .worker_memory import Forecast, SpreadClaim, shortage
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
+    from ...records.cluster_view import ClusterView, ManagerRow, MemoryNeed
     from ...records.host_report import HostFacts, HostReport
-    from ..polling.cluster_view import ClusterView, ManagerRow
 
 MAX_NAMES_LISTED = 5  # maximum number of items to name in one message
 MANAGER_MEMORY_MB = 256  # a manager's memory target in Warren's load testing guide, in MB
@@ -104,18 +104,18 @@ def refusals(found: ClusterView, wanted: Requirements) -> list[str]:
 def cluster_symptoms(view: ClusterView, required: Requirements) -> Iterator[Symptom]:
     """Yield what the cluster answered, for each refusal that is about its members."""
     if any(_membership_errors(view, required)):
-        for manager in view["managers"]:
-            if not manager["reachable"]:
-                yield symptom(NO_CONNECTION, f"{manager['name']} does not answer")
+        for manager in view.managers:
+            if not manager.reachable:
+                yield symptom(NO_CONNECTION, f"{manager.name} does not answer")
         listings = (
-            f"{manager['name']} lists {truncate_list(sorted(manager['voters'] or ())) or 'no server'}"
-            for manager in view["managers"]
+            f"{manager.name} lists {truncate_list(sorted(manager.voters or ())) or 'no server'}"
+            for manager in view.managers
         )
         text = f"GetClusterInfo does not list every manager as a server: {'; '.join(listings)}"
         yield symptom(WRONG_REPLY, text, "GetClusterInfo")
     if any(_worker_errors(view, required)):
-        states = ", ".join(f"{count} {status or 'without a status'}" for status, count in sorted(view["nodes"].items()))
-        ready = f"{len(view['workers_ready'])} of {pluralize(required.workers, 'worker')} as ready"
+        states = ", ".join(f"{count} {status or 'without a status'}" for status, count in sorted(view.nodes.items()))
+        ready = f"{len(view.workers_ready)} of {pluralize(required.workers, 'worker')} as ready"
         yield symptom(NO_WORKERS, f"ListNodes lists {ready} ({states or 'no node at all'})", "ListNodes")
 
 
@@ -140,7 +140,7 @@ def _worker_hosts(required: Requirements) -> dict[str, HostFacts]:
 
 
 def _forecast(view: ClusterView, required: Requirements) -> Forecast:
-    return required.forecast(view["workers_ready"], foreign_services=bool(view.get("services_foreign")))
+    return required.forecast(view.workers_ready, foreign_services=bool(view.services_foreign))
 
 
 def unreachable_message(details: str, hosts: list[HostReport]) -> str:
@@ -163,25 +163,25 @@ def unreachable_message(details: str, hosts: list[HostReport]) -> str:
 
 def no_leader_message(found: ClusterView, waited: float) -> str:
     """Return the error detail for a cluster without a leader: how long we waited, and which managers answered."""
-    answering = [manager["name"] for manager in found["managers"] if manager["reachable"]]
+    answering = [manager.name for manager in found.managers if manager.reachable]
     return (
         f"no manager reported a leader within {waited:g} s, and of the cluster's "
-        f"{pluralize(len(found['voters']), 'manager')}, {truncate_list(answering) or 'none'} answered"
+        f"{pluralize(len(found.voters), 'manager')}, {truncate_list(answering) or 'none'} answered"
     )
 
 
 def _worker_errors(view: ClusterView, required: Requirements) -> Iterator[str]:
-    ready = view["workers_ready"]
+    ready = view.workers_ready
     if ready and len(ready) >= required.workers - required.to_spare:
         return
     remedy = (
         "start workers (warren worker start), or set warren_load_workers to start hollow workers, which need no "
         "container runtime"
     )
-    if not view["nodes"]:
+    if not view.nodes:
         yield f"No worker is registered, so containers would never run: {remedy}."
     elif not ready:
-        states = ", ".join(f"{count} {status}" for status, count in sorted(view["nodes"].items()))
+        states = ", ".join(f"{count} {status}" for status, count in sorted(view.nodes.items()))
         yield f"No worker is ready (nodes now: {states}), so containers would never run: {remedy}."
     else:
         missing_suffix = _missing_workers_suffix(ready, required)
@@ -208,52 +208,50 @@ def _membership_errors(view: ClusterView, required: Requirements) -> Iterator[st
     """Yield an error message for each manager in the inventory that is not an answering member of the cluster."""
     if not required.listed:
         return
-    for manager in view["managers"]:
-        its_voters = manager["voters"] or {}
+    for manager in view.managers:
+        its_voters = manager.voters or {}
         # Compare addresses too: by default, the first manager of every cluster is called manager-1.
         # With Warren's default addresses too, only their certificates tell two lone managers apart.
-        is_stranger = len(its_voters) == 1 and any(
-            other.get("leader") and other.get("pin") != manager.get("pin") for other in view["managers"]
-        )
-        if manager["reachable"] and (is_stranger or not its_voters.items() & view["voter_addresses"].items()):
+        is_stranger = len(its_voters) == 1 and any(other.leader and other.pin != manager.pin for other in view.managers)
+        if manager.reachable and (is_stranger or not its_voters.items() & view.voter_addresses.items()):
             voter_list = ", ".join(
                 f"{name} at {address}" for name, address in list(its_voters.items())[:MAX_NAMES_LISTED]
             )
             membership = f"belongs to another cluster (with {voter_list})" if its_voters else "has joined no cluster"
             yield (
-                f"Manager {manager['name']} ({manager['api_address']}) {membership}: take it out of the inventory's "
-                f"group managers, or join it to the cluster of {view['leader']}."
+                f"Manager {manager.name} ({manager.api_address}) {membership}: take it out of the inventory's "
+                f"group managers, or join it to the cluster of {view.leader}."
             )
-        elif manager["reachable"]:
+        elif manager.reachable:
             continue
         elif _may_be_voter(manager, view):
-            if manager["listed"]:
+            if manager.listed:
                 yield (
-                    f"Manager {manager['name']} ({manager['api_address']}) does not answer: start it, correct its "
+                    f"Manager {manager.name} ({manager.api_address}) does not answer: start it, correct its "
                     "warren_load_api_address, or take it out of the inventory's group managers."
                 )
-        elif view["dialect"] == "containers" and len(view["voters"]) == 1:
+        elif view.dialect == "containers" and len(view.voters) == 1:
             yield (
-                f"The cluster has only one manager, but the inventory also lists {manager['name']}, which does not "
+                f"The cluster has only one manager, but the inventory also lists {manager.name}, which does not "
                 "answer: give the warren_load_binary that cluster-up started, or take the host out of the group "
                 "managers."
             )
         else:
             yield (
-                f"Manager {manager['name']} ({manager['api_address']}) does not answer, and the cluster has no such "
-                f"member (it has {truncate_list(view['voters'])}): start it and let it join, take it out of the "
+                f"Manager {manager.name} ({manager.api_address}) does not answer, and the cluster has no such "
+                f"member (it has {truncate_list(view.voters)}): start it and let it join, take it out of the "
                 "inventory's group managers, or set its warren_load_raft_address."
             )
 
 
 def _service_errors(view: ClusterView, required: Requirements) -> Iterator[str]:
-    names = view["services_foreign"]
+    names = view.services_foreign
     if names and not required.allow_foreign:
         yield (
             f"The cluster has {pluralize(len(names), 'service')} that no load test created ({truncate_list(names)}), "
             "which a load test would disturb: set warren_load_allow_foreign to run anyway."
         )
-    real_workers = [name for name in view["workers_ready"] if not _is_hollow(name, required)]
+    real_workers = [name for name in view.workers_ready if not _is_hollow(name, required)]
     if real_workers and required.image and (image_error := image_name_error(required.image)):
         yield image_error
 
@@ -261,7 +259,7 @@ def _service_errors(view: ClusterView, required: Requirements) -> Iterator[str]:
 def _host_resource_errors(view: ClusterView, required: Requirements) -> Iterator[str]:
     """Yield an error message for each host whose free disk space or open-file limit is too low for the run."""
     # Each real worker needs its own connection. Hollow workers in one process share one, as do concurrent calls.
-    real_workers = required.workers - sum(_is_hollow(name, required) for name in view["workers_ready"])
+    real_workers = required.workers - sum(_is_hollow(name, required) for name in view.workers_ready)
     needed_mb = round(disk_needed(required.containers, required.workers, required.hold))
     for report in required.hosts:
         if "host" not in report:
@@ -309,15 +307,15 @@ def _memory_errors(view: ClusterView, required: Requirements) -> Iterator[str]:
 
 
 def _leftover_warnings(view: ClusterView, run_id: str | None) -> Iterator[str]:
-    runs = {run: counts for run, counts in view["leftovers"].items() if run != run_id}
+    runs = {run: counts for run, counts in view.leftovers.items() if run != run_id}
     if runs:
-        services = sum(run["services"] for run in runs.values())
-        containers = sum(run["containers"] for run in runs.values())
+        services = sum(run.services for run in runs.values())
+        containers = sum(run.containers for run in runs.values())
         yield (
             f"Earlier runs left {pluralize(services, 'service')} and {pluralize(containers, 'container record')} "
             f"({', '.join(sorted(runs))}): cleanup.yml removes them."
         )
-    if foreign_records := view["container_records"] - sum(run["containers"] for run in view["leftovers"].values()):
+    if foreign_records := (view.container_records or 0) - sum(run.containers for run in view.leftovers.values()):
         yield (
             f"The cluster has {pluralize(foreign_records, 'container record')} that no load test created. They are "
             "left alone."
@@ -325,37 +323,37 @@ def _leftover_warnings(view: ClusterView, run_id: str | None) -> Iterator[str]:
 
 
 def _manager_warnings(view: ClusterView, required: Requirements) -> Iterator[str]:
-    for manager in view["managers"]:
-        if not (manager["reachable"] or (required.listed and manager["listed"])):
-            yield f"Manager {manager['name']} ({manager['api_address']}) does not answer."
-    listed_managers = [manager for manager in view["managers"] if manager["listed"]]
+    for manager in view.managers:
+        if not (manager.reachable or (required.listed and manager.listed)):
+            yield f"Manager {manager.name} ({manager.api_address}) does not answer."
+    listed_managers = [manager for manager in view.managers if manager.listed]
     unlisted_voters = sorted(
-        view["voter_addresses"].keys() - {_node_id(manager, view) or "" for manager in listed_managers}
+        view.voter_addresses.keys() - {_node_id(manager, view) or "" for manager in listed_managers}
     )
     # A member that answers at an address which the cluster does not know is one of those voters.
-    unidentified = sum(manager["reachable"] and not _node_id(manager, view) for manager in listed_managers)
+    unidentified = sum(manager.reachable and not _node_id(manager, view) for manager in listed_managers)
     if required.listed and len(unlisted_voters) > unidentified:
         yield (
             f"The cluster has {pluralize(len(unlisted_voters) - unidentified, 'manager')} that the inventory does "
             f"not list ({'among ' if unidentified else ''}{truncate_list(unlisted_voters)}). To "
             "measure the memory of such a manager, add it to the inventory's group managers."
         )
-    for manager in view["managers"]:
-        if manager["name"] == view.get("leader") and not manager["listed"]:
+    for manager in view.managers:
+        if manager.name == view.leader and not manager.listed:
             yield (
-                f"The leader {manager['name']} ({manager['api_address']}) is not among the listed managers: the load "
+                f"The leader {manager.name} ({manager.api_address}) is not among the listed managers: the load "
                 "goes there anyway, because warren_load_follow_unlisted is true."
             )
-        if manager["pinned_now"] and manager["how"] == "pinned":
-            yield f"The certificate of {manager['name']} was trusted on first use: sha256:{manager['pin']}."
+        if manager.pinned_now and manager.how == "pinned":
+            yield f"The certificate of {manager.name} was trusted on first use: sha256:{manager.pin}."
 
 
 def _worker_warnings(view: ClusterView, required: Requirements) -> Iterator[str]:
-    ready = len(view["workers_ready"])
+    ready = len(view.workers_ready)
     if ready < required.workers:
         yield (
             f"{ready} of the {required.workers} requested workers are ready"
-            f"{_missing_workers_suffix(view['workers_ready'], required)}. "
+            f"{_missing_workers_suffix(view.workers_ready, required)}. "
             "The run continues without the others, as warren_load_missing_workers or --limit allows."
         )
     if required.listed and required.worker_names and ready > required.workers:
@@ -418,13 +416,13 @@ def _clock_warnings(required: Requirements) -> Iterator[str]:
 
 def _node_id(manager: ManagerRow, view: ClusterView) -> str | None:
     """Return the id of the voter that has the manager's Raft address, or None."""
-    return next((node for node, address in view["voter_addresses"].items() if address == manager["raft_address"]), None)
+    return next((node for node, address in view.voter_addresses.items() if address == manager.raft_address), None)
 
 
 def _may_be_voter(silent: ManagerRow, view: ClusterView) -> bool:
     """Return whether a manager that does not answer may be a member. Then only the inventory can tell."""
-    return bool(_node_id(silent, view)) or silent["name"] in set(view["voters"]).difference(
-        _node_id(manager, view) for manager in view["managers"]
+    return bool(_node_id(silent, view)) or silent.name in set(view.voters).difference(
+        _node_id(manager, view) for manager in view.managers
     )
 
 

@@ -11,22 +11,13 @@ import math
 import typing as t
 
 from ...api.known_defects import PLACEMENT
+from ...records.cluster_view import MemoryNeed
 from ...records.host_report import memory_for_containers
 
 if t.TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from ...records.host_report import HostFacts
-
-
-class MemoryNeed(t.TypedDict, total=False):
-    """The memory needed by the containers and the memory available on one worker, in MB. Empty if unknown."""
-
-    name: str
-    needed: int
-    available: int
-    workers: int  # how many workers with containers share that memory, if several do
-    share: float  # their share of all replicas, if the replicas are spread
 
 
 class SpreadClaim(t.TypedDict):

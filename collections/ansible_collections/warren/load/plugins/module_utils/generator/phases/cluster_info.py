@@ -17,7 +17,9 @@ from ...api.errors import NoLeader, UnlistedLeader, WarrenError, is_transient
 from ...api.images import fingerprint
 from ...api.members import is_issued_to
 from ...api.timers import HEARTBEAT
+from ...records.cluster_view import ClaimRow, ClusterView, ManagerRow, NodeRow
 from ...records.run_names import owning_run, run_id_of_claim
+from ...records.shapes import load
 from ...text import untrusted
 from ..claims.claims import claims_among, leaders_time
 from ..polling.observing import (
@@ -36,7 +38,6 @@ if t.TYPE_CHECKING:
 
     from ...api.cluster import Cluster
     from ...records.messages import ClusterInfo, ContainerRecord, NodeRecord
-    from ..polling.cluster_view import ClusterView, ManagerRow, NodeRow
 
 PAUSE = 0.5  # seconds between polls while waiting
 MAX_ENDED_CONTAINERS = 50  # maximum number of ended containers to report
@@ -83,19 +84,19 @@ async def read_state(cluster: Cluster, leader_timeout: float, tell_containers: b
         resolved = cluster.resolved.get(name)
         view = await _manager_view(cluster, name)
         managers.append(
-            {
-                "name": name,
-                "api_address": manager.api_address,
-                "raft_address": manager.raft_address,
-                "listed": name in listed_names,
-                "reachable": view is not None,
-                "voters": None if view is None else _voters(view),
-                "leader": name == leader,
-                "tls": resolved.tls if resolved else None,
-                "how": resolved.how if resolved else None,
-                "pin": resolved.pin if resolved else None,
-                "pinned_now": resolved.pinned_now if resolved else False,
-            }
+            ManagerRow(
+                name=name,
+                api_address=manager.api_address,
+                raft_address=manager.raft_address,
+                listed=name in listed_names,
+                reachable=view is not None,
+                voters=None if view is None else _voters(view),
+                leader=name == leader,
+                tls=resolved.tls if resolved else None,
+                how=resolved.how if resolved else None,
+                pin=resolved.pin if resolved else None,
+                pinned_now=resolved.pinned_now if resolved else False,
+            )
         )
     info = await cluster.info(leader)
     observer = Observer(cluster)
@@ -105,37 +106,37 @@ async def read_state(cluster: Cluster, leader_timeout: float, tell_containers: b
     services = [service for service in services_and_claims if run_id_of_claim(service.name) is None]
     connection = cluster.resolved.get(leader or "") or next(iter(cluster.resolved.values()))
     service_ids = {service.id for service in services}
-    state: ClusterView = {
-        "leader": leader,
-        "unlisted_leader": unlisted_leader_error,
-        "managers": managers,
-        "voters": sorted(_voters(info)),
-        "voter_addresses": _voters(info),
-        "_fingerprints": {
+    state = ClusterView(
+        leader=leader,
+        unlisted_leader=unlisted_leader_error,
+        managers=managers,
+        voters=sorted(_voters(info)),
+        voter_addresses=_voters(info),
+        _fingerprints={
             node: hashlib.sha256(connection.certificate).hexdigest()
             for node in _voters(info)
             if is_issued_to(connection.certificate, node)
         },
-        "dialect": cluster.dialect.value,
-        "security": connection.how,
-        "workers_ready": ready_workers(nodes),
-        "nodes": dict(Counter(node.status for node in nodes)),
-        "node_list": _node_rows(nodes, containers),
-        "_registered": {node.id: str(nanoseconds(node.created_at)) for node in nodes},
-        "orphans": sum(container.service_id not in service_ids for container in containers),
-        "services": len(services),
-        "services_foreign": (foreign := foreign_service_names(services)),
-        "_foreign_images": sorted({fingerprint(service.image) for service in services if service.name in foreign}),
-        "leftovers": count_by_run(services, containers),
-        "claims": [dataclasses.asdict(claim) for claim in claims],
-        "time": leaders_time(nodes),
-        "container_records": len(containers),
-        "containers": dict(Counter(container.actual_state for container in containers)),
-        "ended": _ended_containers(containers, {service.id for service in services}),
-    }
+        dialect=cluster.dialect.value,
+        security=connection.how,
+        workers_ready=ready_workers(nodes),
+        nodes=dict(Counter(node.status for node in nodes)),
+        node_list=_node_rows(nodes, containers),
+        _registered={node.id: str(nanoseconds(node.created_at)) for node in nodes},
+        orphans=sum(container.service_id not in service_ids for container in containers),
+        services=len(services),
+        services_foreign=(foreign := foreign_service_names(services)),
+        _foreign_images=sorted({fingerprint(service.image) for service in services if service.name in foreign}),
+        leftovers=count_by_run(services, containers),
+        claims=[load(ClaimRow, dataclasses.asdict(claim)) for claim in claims],
+        time=leaders_time(nodes),
+        container_records=len(containers),
+        containers=dict(Counter(container.actual_state for container in containers)),
+        ended=_ended_containers(containers, {service.id for service in services}),
+    )
     if tell_containers:
-        state["container_ids"] = _container_ids_by_run(containers)
-    return untrusted.clean(state)
+        state.container_ids = _container_ids_by_run(containers)
+    return load(ClusterView, untrusted.clean(state))
 
 
 def _container_ids_by_run(containers: list[ContainerRecord]) -> dict[str, list[str]]:
@@ -171,15 +172,15 @@ def _node_rows(nodes: list[NodeRecord], containers: list[ContainerRecord]) -> li
         beat = node.last_heartbeat.seconds + node.last_heartbeat.nanos / 1e9
         on_node = [container for container in containers if container.node_id == node.id]
         rows.append(
-            {
-                "name": node.id,
-                "role": node.role,
-                "status": node.status,
-                "address": node.address,
-                "heartbeat_age": round(now - beat, 1) if beat else None,
-                "containers": dict(Counter(container.actual_state for container in on_node)),
-                "held": sum(container.desired_state == "running" for container in on_node),
-            }
+            NodeRow(
+                name=node.id,
+                role=node.role,
+                status=node.status,
+                address=node.address,
+                heartbeat_age=round(now - beat, 1) if beat else None,
+                containers=dict(Counter(container.actual_state for container in on_node)),
+                held=sum(container.desired_state == "running" for container in on_node),
+            )
         )
     return rows
 
@@ -201,13 +202,13 @@ async def _manager_view(cluster: Cluster, name: str) -> ClusterInfo | None:
 
 def _unmet_condition(state: ClusterView, wait_for: WaitFor) -> str | None:
     """Describe the first condition of ``wait_for`` that is not met, or return None if all are met."""
-    if wait_for.get("leader", True) and state["leader"] is None:
-        return state["unlisted_leader"] or "it has no leader"
+    if wait_for.get("leader", True) and state.leader is None:
+        return state.unlisted_leader or "it has no leader"
     managers, ready_workers_wanted = wait_for.get("managers"), wait_for.get("ready_workers")
-    if managers is not None and len(state["voters"]) < managers:
-        return f"it counts {len(state['voters'])} of {managers} managers ({', '.join(state['voters']) or 'none'})"
-    if ready_workers_wanted is not None and len(state["workers_ready"]) < ready_workers_wanted:
-        return f"{len(state['workers_ready'])} of {ready_workers_wanted} workers are ready"
+    if managers is not None and len(state.voters) < managers:
+        return f"it counts {len(state.voters)} of {managers} managers ({', '.join(state.voters) or 'none'})"
+    if ready_workers_wanted is not None and len(state.workers_ready) < ready_workers_wanted:
+        return f"{len(state.workers_ready)} of {ready_workers_wanted} workers are ready"
     return None
 
 
@@ -234,24 +235,24 @@ async def _leader_ahead(cluster: Cluster, state: ClusterView, query: Query) -> f
 
     The latest heartbeat looks too old if the workers are silent, or if the clocks differ. Only the next one can tell.
     """
-    age = min((node["heartbeat_age"] for node in state["node_list"] if node["heartbeat_age"] is not None), default=0.0)
-    if state["leader"] and state["workers_ready"] and not -PAUSE <= age <= HEARTBEAT + PAUSE:
+    age = min((node.heartbeat_age for node in state.node_list if node.heartbeat_age is not None), default=0.0)
+    if state.leader and state.workers_ready and not -PAUSE <= age <= HEARTBEAT + PAUSE:
         end = time.monotonic() + HEARTBEAT + PAUSE
         with contextlib.suppress(WarrenError):
             while time.monotonic() < end and not query.stopped():
                 await query.pause(PAUSE)
-                if (latest := leaders_time(await Observer(cluster).nodes())) != state["time"]:
+                if (latest := leaders_time(await Observer(cluster).nodes())) != state.time:
                     return max(-age, round(latest - time.time(), 1))
     return max(0.0, -age)
 
 
 def _correct_ages(state: ClusterView, leader_ahead: float) -> None:
     """Correct the ages that read_state() took from the leader's timestamps and this host's clock."""
-    state["_leader_ahead"] = leader_ahead
-    state["ended"] = {name: round(age + leader_ahead, 1) for name, age in state["ended"].items()}
-    for node in state["node_list"]:
-        if node["heartbeat_age"] is not None:
-            node["heartbeat_age"] = round(node["heartbeat_age"] + leader_ahead, 1)
+    state._leader_ahead = leader_ahead
+    state.ended = {name: round(age + leader_ahead, 1) for name, age in state.ended.items()}
+    for node in state.node_list:
+        if node.heartbeat_age is not None:
+            node.heartbeat_age = round(node.heartbeat_age + leader_ahead, 1)
 
 
 async def _wait_until_ready(cluster: Cluster, options: Options, query: Query) -> ClusterView:
@@ -261,7 +262,7 @@ async def _wait_until_ready(cluster: Cluster, options: Options, query: Query) ->
         unmet_condition = _unmet_condition(state, options.wait_for) if options.wait_for is not None else None
         if unmet_condition is None:
             _correct_ages(state, await _leader_ahead(cluster, state, query))
-            return {**state, "retries": dict(query.retries)}
+            return state | ClusterView(retries=dict(query.retries))
         if query.stopped():
             raise ValueError(f"the cluster is not ready after {options.timeout:g} s: {unmet_condition}")
         await query.pause(PAUSE)

@@ -13,6 +13,9 @@ from ...api.errors import NoLeader, UnlistedLeader, Unreachable
 from ...api.hollow_nodes import WITHDRAWN, displaced_services
 from ...api.rollout_rpcs import is_implemented, unsupported_message
 from ...node.symptoms import NO_CONNECTION, Symptom, symptom
+from ...records.cluster_view import ClusterView, PreflightResult
+from ...records.measurement import require
+from ...records.record import ABSENT
 from ..checks.preflight_checks import (
     Requirements,
     cluster_symptoms,
@@ -33,7 +36,6 @@ if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
     from ...api.cluster import Cluster
-    from ..polling.cluster_view import ClusterView
 
 
 @dataclasses.dataclass(frozen=True)
@@ -68,7 +70,7 @@ class _Refusal(ValueError):
         self.returned = {"_symptom": observed}
 
 
-async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> dict[str, object]:
+async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> PreflightResult:
     """Check the cluster, and return its state with ``memory``, ``findings`` and ``retries`` added.
 
     Raise WarrenError or ValueError if the load test cannot start.
@@ -78,8 +80,9 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
     try:
         async with await retries(open_cluster) as cluster:
             view = await retries(lambda: read_state(cluster, options.leader_timeout))
-            checked_state = await _check_and_claim(cluster, view, options, retries)
-            return {**checked_state, "retries": dict(query.retries)}
+            result = await _check_and_claim(cluster, view, options, retries)
+            result.retries = dict(query.retries)
+            return result
     except Unreachable as error:
         if error.method:
             raise
@@ -88,21 +91,19 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
         raise _Refusal(message, symptom(NO_CONNECTION, f"No manager can be reached: {error.details}")) from error
 
 
-async def _check_and_claim(
-    cluster: Cluster, view: ClusterView, options: Options, retries: Retries
-) -> dict[str, object]:
+async def _check_and_claim(cluster: Cluster, view: ClusterView, options: Options, retries: Retries) -> PreflightResult:
     """Run all checks, reserve the cluster if they pass, and return the cluster's state with any warnings."""
-    if view["unlisted_leader"]:
-        raise UnlistedLeader(view["unlisted_leader"])
-    if view["leader"] is None:
+    if view.unlisted_leader:
+        raise UnlistedLeader(view.unlisted_leader)
+    if view.leader is None:
         raise NoLeader(no_leader_message(view, options.leader_timeout))
     claimant = options.claimant()
     if claimant:
-        claimant.check((Claim(**claim) for claim in view["claims"]), view["time"])
+        claimant.check((Claim(**claim) for claim in view.claims), require(view.time))
     for method in options.methods:
         if not await is_implemented(cluster, method):
             raise ValueError(unsupported_message(method))
-    if any(node["role"] == WITHDRAWN for node in view["node_list"]) and (
+    if any(node.role == WITHDRAWN for node in view.node_list) and (
         services := displaced_services(await retries(Observer(cluster).nodes))
     ):
         raise ValueError(
@@ -112,6 +113,8 @@ async def _check_and_claim(
     if reasons := refusals(view, options):
         raise _Refusal("\n".join(reasons), next(cluster_symptoms(view, options), None))
     if claimant and not options.check_mode:
-        await claimant.take(cluster, view["time"], retries)
-    del view["claims"]  # any remaining reservations belong to finished runs, so omit them from the result
-    return {**view, "memory": memory_needed(view, options), "findings": findings(view, options, options.run_id)}
+        await claimant.take(cluster, require(view.time), retries)
+    result = PreflightResult(memory=memory_needed(view, options), findings=findings(view, options, options.run_id))
+    view.claims = ABSENT  # any remaining reservations belong to finished runs
+    result.update(view)
+    return result

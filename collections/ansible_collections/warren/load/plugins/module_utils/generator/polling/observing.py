@@ -10,11 +10,13 @@ import asyncio
 import contextlib
 import time
 import typing as t
+from collections import Counter
 from collections.abc import AsyncIterator, Coroutine
 
 from ...api import call_times, hollow_nodes
 from ...api.client import decode_reply, require_reply
 from ...api.errors import NoLeader, Unreachable, WarrenError, from_rpc
+from ...records.cluster_view import RunLeftovers
 from ...records.run_names import is_run_id, owning_run
 from .confirmed_lists import (
     ConfirmedList,
@@ -23,7 +25,6 @@ from .confirmed_lists import (
 )
 
 if t.TYPE_CHECKING:
-    from collections import Counter
     from collections.abc import Callable
 
     from ...api.cluster import Cluster
@@ -208,16 +209,15 @@ def ready_workers(nodes: list[NodeRecord]) -> list[str]:
     return sorted(node.id for node in nodes if hollow_nodes.is_schedulable(node))
 
 
-def count_by_run(services: list[ServiceRecord], containers: list[ContainerRecord]) -> dict[str, dict[str, int]]:
-    """Count the services and containers of each run, as ``{run id: {"services": n, "containers": n}}``."""
-    runs: dict[str, dict[str, int]] = {}
-    names = [("services", service.name) for service in services]
-    names += [("containers", container.service_name) for container in containers]
-    for kind, name in names:
-        run_id = owning_run(name)
-        if run_id is not None:
-            runs.setdefault(run_id, {"services": 0, "containers": 0})[kind] += 1
-    return runs
+def count_by_run(services: list[ServiceRecord], containers: list[ContainerRecord]) -> dict[str, RunLeftovers]:
+    """Count the services and containers of each run, by run id."""
+    service_counts = Counter(owning_run(service.name) for service in services)
+    container_counts = Counter(owning_run(container.service_name) for container in containers)
+    return {
+        run_id: RunLeftovers(services=service_counts[run_id], containers=container_counts[run_id])
+        for run_id in service_counts + container_counts
+        if run_id is not None
+    }
 
 
 def foreign_service_names(services: list[ServiceRecord]) -> list[str]:

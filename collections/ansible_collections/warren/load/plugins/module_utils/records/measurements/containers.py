@@ -90,8 +90,8 @@ class LogLocation(Record):
     host: str = ABSENT
     pid: Whole = ABSENT
     read: bool = ABSENT
-    output: Text = ABSENT
-    place: Text = ABSENT
+    output: str = ABSENT
+    place: str = ABSENT
 
 
 class FailedStarts(Record):

@@ -34,7 +34,7 @@ from ..figures import (
 from ..record import ABSENT, Record
 from ..shapes import Doc, Unit
 from .calls import ProbeServices, Reads
-from .checks import Agreement, DefectSigns, Failing, Invariants, Races, Replies, SideEffects
+from .checks import FinalCheck, ReadBack
 
 # In a class with the field `t`, that name does not refer to the module typing.
 _Offset = t.Annotated[float, Unit("s")]
@@ -228,19 +228,13 @@ class DeleteResult(Record):
     started: Moment = ABSENT
 
 
-class Teardown(Record):
+class Teardown(FinalCheck):
     """What the phases that delete all services share: the final checks before the deletes, and the deletes."""
 
     delete_time: MillisecondsSpread = ABSENT
     reads: Reads = ABSENT
     services_left: ServiceCount = ABSENT
     fates: Fates = ABSENT
-    invariants: Invariants = ABSENT
-    agreement: Agreement = ABSENT
-    side_effects: Mapping[str, SideEffects] = ABSENT
-    failing: Failing = ABSENT
-    defect_signs: DefectSigns = ABSENT
-    replies: Replies = ABSENT
     duration: Seconds = ABSENT
 
 
@@ -255,18 +249,6 @@ class SettleResult(Teardown):
     orphans: RecordCount = ABSENT
     running: RecordCount = ABSENT
     states: Counts = ABSENT
-
-
-class ReadBack(Record):
-    """The writes that the cleanup made in order to read them back."""
-
-    creates: CreationCount = ABSENT
-    missed: t.Annotated[CreationCount, Doc("The creates that were not found.")] = ABSENT
-    listed: t.Annotated[CreationCount, Doc("The canaries that the first list had to contain.")] = ABSENT
-    lives: t.Annotated[CreationCount, Doc("The canaries that were read back after every write.")] = ABSENT
-    removed: t.Annotated[bool, Doc("Whether all canaries are gone again.")] = ABSENT
-    races: Races = ABSENT
-    replies: Replies = ABSENT
 
 
 class CleanupResult(Teardown):

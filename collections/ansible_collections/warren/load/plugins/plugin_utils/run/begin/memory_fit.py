@@ -11,7 +11,8 @@ import typing as t
 
 from ....module_utils.api.known_defects import PLACEMENT
 from ....module_utils.generator.checks.preflight_checks import Requirements
-from ....module_utils.generator.checks.worker_memory import Forecast, MemoryNeed, SpreadClaim, shortage
+from ....module_utils.generator.checks.worker_memory import Forecast, SpreadClaim, shortage
+from ....module_utils.records.cluster_view import MemoryNeed
 from ....module_utils.records.host_report import HostFacts, memory_for_containers, runs_containers, worker_nodes
 from ...ansible_glue import shell
 from ...ansible_glue.command_line import with_settings

@@ -26,7 +26,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
     from ....api.cluster import Cluster
-    from ...polling.cluster_view import ClusterView
+    from ....records.cluster_view import ClusterView
 
 ROLES = ("leader", "follower", "worker")
 LEADER_PATIENCE = 10.0  # seconds to wait for a leader to be found
@@ -100,12 +100,12 @@ def choose(found: ClusterView, options: Options) -> Choice:
 
 
 def _choose_managers(view: ClusterView, options: Options) -> Choice:
-    leader, voters = view["leader"], list(view["voters"])
+    leader, voters = view.leader, list(view.voters)
     if leader is None:
         raise ValueError(
             "the cluster has no leader, so a fault cannot be measured: check that a majority of the managers is running"
         )
-    answering = [row["name"] for row in view["managers"] if row["reachable"] and row["name"] not in options.gone]
+    answering = [row.name for row in view.managers if row.reachable and row.name not in options.gone]
     followers = sorted(name for name in answering if name != leader and name in voters and name not in options.hit)
     single_manager = len(voters) == 1
     if options.role == "follower" and len(followers) < options.count:
@@ -117,7 +117,7 @@ def _choose_managers(view: ClusterView, options: Options) -> Choice:
     targets = [leader] if options.role == "leader" else followers[: options.count]
     refusals, notes = [], []
     fatal, unresponsive = options.kind in FATAL, options.kind in UNRESPONSIVE_KINDS
-    cannot_join = view["dialect"] == Dialect.CONTAINERS.value and options.assumes(MANAGER_JOIN)
+    cannot_join = view.dialect == Dialect.CONTAINERS.value and options.assumes(MANAGER_JOIN)
     if single_manager and fatal:
         refusals.append(
             f"The cluster has one manager, {leader}: no other manager can take over, and a killed one stays down; "
@@ -147,8 +147,8 @@ def _choose_managers(view: ClusterView, options: Options) -> Choice:
 
 
 def _choose_workers(view: ClusterView, options: Options) -> Choice:
-    ready = set(view["workers_ready"]) - set(options.gone)
-    container_counts = {row["name"]: row["held"] for row in view["node_list"] if row["name"] in ready}
+    ready = set(view.workers_ready) - set(options.gone)
+    container_counts = {row.name: row.held for row in view.node_list if row.name in ready}
     # Prefer the worker with the most containers, to maximize the effect. Break ties by name, for repeatability.
     ranked = sorted(container_counts.keys() - set(options.hit), key=lambda name: (-container_counts[name], name))
     if len(ranked) < options.count:
@@ -191,17 +191,17 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
     return {
         "targets": choice.targets,
         "notes": choice.notes,
-        "leader": view["leader"],
-        "voters": view["voters"],
-        "workers_ready": view["workers_ready"],
-        "held": {row["name"]: row["held"] for row in view["node_list"] if row["name"] in choice.targets},
+        "leader": view.leader,
+        "voters": view.voters,
+        "workers_ready": view.workers_ready,
+        "held": {row.name: row.held for row in view.node_list if row.name in choice.targets},
     }
 
 
 def _awaits_placement(view: ClusterView, options: Options) -> bool:
     """Return whether the first fault on a worker came due before the scheduler placed a container."""
     is_first = options.role == "worker" and options.beside and not options.hit
-    return bool(is_first) and not any(node["held"] for node in view["node_list"])
+    return bool(is_first) and not any(node.held for node in view.node_list)
 
 
 async def _wait_until_due(folder: Path, after: float) -> None:

@@ -17,6 +17,8 @@ from ansible_collections.warren.load.plugins.module_utils.generator.checks.prefl
     refusals,
     unreachable_message,
 )
+from ansible_collections.warren.load.plugins.module_utils.records.cluster_view import ClusterView
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 
 RAFT = {f"manager-{number}": f"10.0.0.{number}:7946" for number in (1, 2, 3)}
 WANTED = Requirements(workers=2, worker_names=["worker-1", "worker-2"], listed=True, image="registry.k8s.io/pause:3.9")
@@ -35,8 +37,8 @@ def manager(number: int, **other: Any) -> dict[str, Any]:
     }
 
 
-def cluster(**other: Any) -> dict[str, Any]:
-    return {
+def cluster(**other: Any) -> ClusterView:
+    view = {
         "dialect": "tasks",
         "leader": "manager-1",
         "managers": [manager(1), manager(2), manager(3)],
@@ -47,8 +49,8 @@ def cluster(**other: Any) -> dict[str, Any]:
         "services_foreign": [],
         "leftovers": {},
         "container_records": 0,
-        **other,
     }
+    return load(ClusterView, view | other)
 
 
 def host(name: str, kind: str = "manager", *, sha256: str = "aa", clock: float = 0.0, **other: Any) -> dict[str, Any]:

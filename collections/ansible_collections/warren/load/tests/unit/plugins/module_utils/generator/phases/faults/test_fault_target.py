@@ -19,13 +19,15 @@ from ansible_collections.warren.load.plugins.module_utils.generator.phases.fault
     run,
 )
 from ansible_collections.warren.load.plugins.module_utils.node.state import state_folder
+from ansible_collections.warren.load.plugins.module_utils.records.cluster_view import ClusterView
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 
 
 def found(managers=3, dead=(), workers=None, leader="manager-2", dialect="tasks"):
     """A cluster as cluster_info.read_state() has it; ``workers``: how many containers each holds."""
     names = [f"manager-{number}" for number in range(1, managers + 1)]
     workers = {"worker-1": 0, "worker-2": 0} if workers is None else workers
-    return {
+    view = {
         "leader": leader if managers > 1 else leader and "manager-1",
         "managers": [{"name": name, "reachable": name not in dead} for name in names],
         "voters": names,
@@ -35,6 +37,7 @@ def found(managers=3, dead=(), workers=None, leader="manager-2", dialect="tasks"
             {"name": name, "role": "worker", "status": "ready", "held": held} for name, held in workers.items()
         ],
     }
+    return load(ClusterView, view)
 
 
 def test_the_leader_is_who_leads_now():
