@@ -14,6 +14,7 @@ from pathlib import Path
 from ansible.errors import AnsibleError
 
 from ..module_utils.node.state import state_folder
+from ..module_utils.records.step import StepRecord
 from ..module_utils.text import untrusted
 from ..module_utils.text.masking import Secrets
 from ..plugin_utils.actions.argument_specs import documented_spec
@@ -27,7 +28,7 @@ from ..plugin_utils.report.junit import MISSING, callback_writes
 from ..plugin_utils.report.screen import show
 from ..plugin_utils.results import node_logs, sudo_owner
 from ..plugin_utils.results.file_masking import MAX_SAMPLES_BYTES, mask_file_content
-from ..plugin_utils.results.model import Results, StepRecord
+from ..plugin_utils.results.model import Results
 from ..plugin_utils.results.plain_data import encode, plain
 from ..plugin_utils.results.redaction import collect_secrets
 from ..plugin_utils.results.results_error import ResultsError, reporting_damaged_results

@@ -119,7 +119,7 @@ def _recorded(document: Results) -> dict[str, str]:
     run, measurements = document["run"], document["measurements"]
     recorded = {name: _format_value(lookup(document, path)) for name, path, _setting in _RECORDED}
     for name in (name for name in PHASES if name in measurements):
-        recorded |= PHASES[name].conditions(tree_at(measurements, name))
+        recorded |= PHASES[name].conditions(PHASES[name].result_of(tree_at(measurements, name)))
     recorded[_METHOD] = _format_value(run["method"])
     recorded["profiles"] = "on" if run.get("profiling") else "off"
     if (cold := lookup(measurements, "containers.cold")) is not None:

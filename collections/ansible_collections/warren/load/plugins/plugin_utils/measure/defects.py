@@ -10,13 +10,14 @@ import typing as t
 from ...module_utils.api.known_defects import ABSENT, DEFECTS, NOT_TESTED, SEEN, Defect, DefectState
 from ...module_utils.judge.model import Verdict
 from ...module_utils.records.measurement import count_at, tree_at
+from ...module_utils.records.step import StepRecord
 from .sightings import RULES, MeasuredRun
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
 
     from ...module_utils.judge.model import Judgement
-    from ..results.model import DefectRow, Measurements, StepRecord
+    from ..results.model import DefectRow, Measurements
 
 _VERDICTS: dict[DefectState, tuple[Verdict, str | None]] = {
     SEEN: ("fail", "missed"),

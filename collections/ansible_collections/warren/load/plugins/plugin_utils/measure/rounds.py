@@ -24,8 +24,9 @@ from ...module_utils.records.measurement import (
     tree_at,
     value_at,
 )
+from ...module_utils.records.step import StepRecord
 from ...module_utils.stats.summaries import number
-from ..results.model import Measurements, StepRecord
+from ..results.model import Measurements
 
 Row = Measurements
 

@@ -13,7 +13,7 @@ from collections.abc import Mapping
 from ...module_utils.records.measurement import tree_at
 from .audit_writes import WriteCheck
 from .await_containers import Await
-from .base import Lines, Phase, Span
+from .base import Lines, NoResult, Phase, Span
 from .capacity import Capacity
 from .create import Create
 from .delete import Delete
@@ -32,11 +32,12 @@ from .throughput import Throughput
 from .unstartable import Unstartable
 
 
-class UserTasks(Phase):
+class UserTasks(Phase[NoResult]):
     """A step that runs the user's task file. A scenario selects it with `tasks`, not with `phase`."""
 
     name = "tasks"
     title = "Run the tasks"
+    result = NoResult
 
     def deadline(self, options: StepOptions) -> float:
         return options["step"]["timeout"]

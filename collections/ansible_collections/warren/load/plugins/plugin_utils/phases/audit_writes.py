@@ -9,6 +9,7 @@ import typing as t
 from collections.abc import Iterator
 
 from ...module_utils.records.measurement import count_at, require, rows_at, text_at, tree_at
+from ...module_utils.records.measurements.faults import AuditWritesResult
 from ..measure.entries import Entry, main_fact
 from ..measure.faults import write_check
 from ..results.model import Measurements
@@ -16,9 +17,10 @@ from .base import Phase
 from .folding import FoldInput
 
 
-class WriteCheck(Phase):
+class WriteCheck(Phase[AuditWritesResult]):
     name = module = "audit_writes"
     title = "Compare acknowledged creates with the cluster"
+    result = AuditWritesResult
     beside = "never"
     resume = "again"
     needs_services = after_failure = True

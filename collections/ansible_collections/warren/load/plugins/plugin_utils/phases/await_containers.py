@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from ...module_utils.api.timers import SCHEDULER_TICK
 from ...module_utils.records.measurement import count_at, counts_at, read, require, rows_at, tree_at, value_at
+from ...module_utils.records.measurements.services import AwaitResult
 from ...module_utils.text.units import number, pluralize, truncate_list
 from ..display.blocks import Note, Table
 from ..display.columns import clean
@@ -90,10 +91,11 @@ def _format_placement(placement: dict[str, int], max_nodes: int = 3) -> str:
     return truncate_list([f"{clean(name)} {placement[name]}" for name in names], max_nodes)
 
 
-class Await(Phase):
+class Await(Phase[AwaitResult]):
     name = "await"
     module = "await_containers"
     title = "Wait until all containers run"
+    result = AwaitResult
     settings = ("await_deadline", "probe_services")
     beside = "never"
     probes = "last resort"
@@ -106,7 +108,7 @@ class Await(Phase):
     )
     begins = (Create.name, "last_acknowledged")
 
-    def gave_up(self, measurements: Measurements) -> bool:
+    def gave_up(self, measurements: AwaitResult) -> bool:
         return measurements.get("settled") is False
 
     def arguments(self, options: StepOptions) -> Arguments:
@@ -130,10 +132,10 @@ class Await(Phase):
         step["merged"] = load.awaited < len(load.batches)
         load.awaited = len(load.batches)
 
-    def steady_since(self, measurements: Measurements) -> float | None:
+    def steady_since(self, measurements: AwaitResult) -> float | None:
         return value_at(measurements, "last_running") if measurements.get("settled") else None
 
-    def reason_to_give_up(self, measurements: Measurements) -> str:
+    def reason_to_give_up(self, measurements: AwaitResult) -> str:
         lost = count_at(measurements, "lost")
         return f"Warren lost {pluralize(lost, 'acknowledged service')}" if lost else ""
 

@@ -9,13 +9,25 @@ import typing as t
 from collections.abc import Callable, Iterator, Mapping, Sequence
 
 from ...module_utils.records.measurement import Measurement
+from ...module_utils.records.measurements.calls import LatencyResult
+from ...module_utils.records.measurements.tree import Measurements
+from ...module_utils.records.record import Record
+from ...module_utils.records.shapes import load as load_record
 from ..measure.entries import Entry
 from ..measure.measures import Measure
-from ..results.model import Measurements, Results
+from ..results.model import Results
 from ..settings.model import Settings
 from .folding import FoldInput, InterruptedStep
 from .planned_load import Demand, PlannedLoad, ServiceBatch
 from .step import Step, StepOptions
+
+if t.TYPE_CHECKING:
+    from typing_extensions import TypeVar  # a default is new in Python 3.13
+
+    # Code that handles any phase passes it only what its own result_of() returned.
+    Result = TypeVar("Result", bound=Record, default=t.Any)
+else:
+    Result = t.TypeVar("Result")
 
 Arguments = dict[str, object]
 Span = tuple[float, float]
@@ -32,16 +44,22 @@ class PlanRemark(str):
     __slots__ = ()
 
 
-class Phase:
+class NoResult(Record):
+    """The result of a phase that measures nothing itself."""
+
+
+class Phase(t.Generic[Result]):
     """The base class of all phases. A phase is a type of step that a scenario can use, such as `create` or `hold`.
 
-    A subclass must set ``name``, ``title`` and ``module``, and may override any of the other defaults.
+    A subclass must set ``name``, ``title``, ``module`` and ``result``, and may override any of the other defaults.
     """
 
     name: str
     """The phase's name. It is the default id of a step, which names the step's JUnit case and its measurements."""
     title: str
     module = ""
+    result: type[Result]
+    """The record of a step's measurements, which the phase's module returns."""
     tasks = ""
     """A task file of role load, for a phase that needs other hosts than the generator."""
     private = False
@@ -126,7 +144,7 @@ class Phase:
         """Return whether the step first waits until all containers run."""
         return False
 
-    def gave_up(self, measurements: Measurements) -> bool | None:
+    def gave_up(self, measurements: Result) -> bool | None:
         """Return whether the step ended with other containers running than it wanted, or None if it wants none."""
         return None
 
@@ -141,14 +159,14 @@ class Phase:
     def add_demand(self, demand: Demand, options: StepOptions) -> None:
         """Add the step's services, containers and other needs to ``demand``."""
 
-    def steady_since(self, measurements: Measurements) -> float | None:
+    def steady_since(self, measurements: Result) -> float | None:
         """Return the Unix time at which the load became steady after this step, or None if it never did.
 
         This is called only for the last step that changes the load.
         """
         return None
 
-    def reason_to_give_up(self, measurements: Measurements) -> str:
+    def reason_to_give_up(self, measurements: Result) -> str:
         """Return a reason to skip the remaining steps if this step has already decided the verdict, or "" otherwise."""
         return ""
 
@@ -182,6 +200,15 @@ class Phase:
     on_timeline: tuple[str, str] | None = None
     """The measurement keys of the phase's start and end times, if the phase appears on a fault's timeline."""
 
+    def result_of(self, measurements: Mapping[str, object] | None) -> Result:
+        """Return the measurements of one of the phase's steps as its record. Raises Damaged."""
+        return load_record(self.result, measurements or {})
+
+    def results_in(self, run: FoldInput) -> list[Result]:
+        """Return the results of the phase's steps. A step that has no measurements is left out."""
+        records = run.of_phase(self.name)
+        return [self.result_of(record.measurements) for record in records if record.measurements is not None]
+
     def other_starts(self, measurements: Measurements) -> Iterator[tuple[Measurement, str]]:
         """Yield (start time, name) for each sub-phase, such as each resize or injected fault.
 
@@ -190,22 +217,22 @@ class Phase:
         """
         yield from ()
 
-    def conditions(self, measurements: Measurements) -> dict[str, str | None]:
+    def conditions(self, measurements: Result) -> dict[str, str | None]:
         """Return the test conditions, by name, that two runs must share to be comparable.
 
         A condition whose value is None may differ between the runs.
         """
         return {}
 
-    def services_created(self, measurements: Measurements) -> int:
+    def services_created(self, measurements: Result) -> int:
         """Return how many services the phase created."""
         return 0
 
-    def profile_arguments(self, measurements: Measurements) -> Arguments:
+    def profile_arguments(self, measurements: Result) -> Arguments:
         """Return the arguments for the `_profile_report` module that are derived from this phase's measurements."""
         return {}
 
-    def timed_calls(self, measurements: Measurements) -> Measurements | None:
+    def timed_calls(self, measurements: Result) -> LatencyResult | None:
         """Return the measurements of the API calls that the step timed, or None if it does not time any."""
         return None
 
@@ -214,8 +241,8 @@ class Phase:
 
         This is called after the last step for every phase, even one that the run did not use.
         """
-        return {}
+        return Measurements()
 
-    def salvage(self, step: InterruptedStep) -> Measurements:
+    def salvage(self, step: InterruptedStep) -> Result:
         """Recover as many measurements as possible from the journal and samples of a killed step."""
-        return {}
+        return self.result()

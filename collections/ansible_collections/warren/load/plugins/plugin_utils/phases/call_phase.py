@@ -24,7 +24,7 @@ from ..results.model import Measurements
 from ..settings.cluster.inventory import abbreviate_names as some_hosts
 from ..settings.model import Settings
 from . import probe_services, timing
-from .base import NOTE, Arguments, Lines, Phase
+from .base import NOTE, Arguments, Lines, Phase, Result
 from .folding import InterruptedStep
 from .hold import MIN_STEADY_SECONDS, Hold, too_short_note
 from .step import StepOptions
@@ -34,7 +34,7 @@ MIN_DURATION_FRACTION = 0.98
 SLOWEST_CALLS_LISTED = 10  # how many of the slowest calls the results list
 
 
-class CallPhase(Phase):
+class CallPhase(Phase[Result]):
     settings: tuple[str, ...] = (
         *(f"latency_{name}" for name in ("calls", "rate", "seconds", "arrivals", "methods", "warm_up")),
         *("give_up", "seed", "probe_services"),

@@ -29,6 +29,7 @@ from ...module_utils.generator.checks.worker_memory import holder
 from ...module_utils.generator.workload import GLOBAL, workload
 from ...module_utils.node.sampler import counters, heartbeat_errors
 from ...module_utils.records.measurement import lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at
+from ...module_utils.records.measurements.capacity import CapacityResult
 from ...module_utils.stats.growth import MIN_SIZES
 from ...module_utils.stats.starvation import is_starved
 from ...module_utils.text.units import clock, number, pluralize, quantity, truncate_list
@@ -116,9 +117,10 @@ def undecided_advice(measurements: Measurements) -> str:
     return f"Run again with a higher warren_load_capacity_budget{present_value(search, 'budget')}."
 
 
-class Capacity(Phase):
+class Capacity(Phase[CapacityResult]):
     name = module = judge_as = "capacity"
     title = "Find the capacity"
+    result = CapacityResult
     run_settings = (
         *(f"capacity_{name}" for name in ("dimension", "budget", "start", "max", "predict")),
         *("services", "replicas", "latency_rate", "latency_seconds", "latency_methods"),

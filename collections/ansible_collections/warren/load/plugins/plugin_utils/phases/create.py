@@ -10,6 +10,7 @@ from collections.abc import Iterator
 
 from ...module_utils.generator.workload import GLOBAL
 from ...module_utils.records.measurement import count_at, read, require, tree_at, value_at
+from ...module_utils.records.measurements.services import CreateResult
 from ...module_utils.text.units import number, pluralize
 from ..measure.calls.invariants import describe_reply_limit
 from ..measure.containers import probe_figures
@@ -51,9 +52,10 @@ def _describe_kind(kind: ServiceKind) -> str:
     return f"{kind['services']}{' failing' if kind.get('failing') else ''} of {kind['image']} {size}"
 
 
-class Create(Phase):
+class Create(Phase[CreateResult]):
     name = module = "create"
     title = "Create the services"
+    result = CreateResult
     settings = ("services", "replicas", "create_concurrency", "create_rate", "create_deadline")
     creates_services = changes_load = merged = True
     comparable = (
@@ -116,14 +118,14 @@ class Create(Phase):
                 "of the Service creation objective: set a higher rate to have that objective judged.",
             )
 
-    def conditions(self, measurements: Measurements) -> dict[str, str | None]:
+    def conditions(self, measurements: CreateResult) -> dict[str, str | None]:
         rate = value_at(measurements, "rate_planned")
         return {RATE_CAP: "none" if rate is None else f"{rate:.10g}"}
 
-    def services_created(self, measurements: Measurements) -> int:
+    def services_created(self, measurements: CreateResult) -> int:
         return count_at(measurements, "created") or 0
 
-    def profile_arguments(self, measurements: Measurements) -> Arguments:
+    def profile_arguments(self, measurements: CreateResult) -> Arguments:
         return {"first_create": measurements.get("first_sent")}
 
     def fold(self, run: FoldInput) -> Measurements:

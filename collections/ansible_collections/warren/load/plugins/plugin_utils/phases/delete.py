@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from ...module_utils.api.timers import RECONCILER_TICK
 from ...module_utils.records.measurement import value_at
+from ...module_utils.records.measurements.services import DeleteResult
 from ...module_utils.text.units import pluralize
 from ..measure.calls import side_effects
-from ..results.model import Measurements
 from ..settings.model import Settings
 from . import timing
 from .base import Arguments, Lines, Phase, Span
@@ -19,9 +19,10 @@ from .step import Step, StepOptions
 WATCH_SECONDS = RECONCILER_TICK + 2.0  # Warren may act on a delete only in its reconciler's next pass
 
 
-class Delete(Phase):
+class Delete(Phase[DeleteResult]):
     name = "delete"
     title = "Delete the temporary services"
+    result = DeleteResult
     module = "_delete"
     beside = "never"
     resume = "never"
@@ -57,6 +58,6 @@ class Delete(Phase):
         count = sum(kind["services"] for kind in options["kinds_shown"] if kind.get("temporary"))
         yield "Deletes", f"{pluralize(count, 'temporary service')} while the others run"
 
-    def steady_since(self, measurements: Measurements) -> float | None:
+    def steady_since(self, measurements: DeleteResult) -> float | None:
         started, duration = value_at(measurements, "started"), value_at(measurements, "duration")
         return None if started is None or duration is None else started + duration

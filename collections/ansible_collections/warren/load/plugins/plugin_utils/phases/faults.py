@@ -12,6 +12,7 @@ from ...module_utils.generator.phases.faults.restart_watch import STALL_TIMEOUT
 from ...module_utils.node.faults.fault_kinds import FATAL, RESTARTING
 from ...module_utils.node.faults.restart import Restart
 from ...module_utils.records.measurement import Measurement, lookup, read, require, rows_at, tail_of, tree_at, value_at
+from ...module_utils.records.measurements.faults import FaultStepResult
 from ...module_utils.text.units import number
 from ..measure.entries import Entry, fact, main_fact
 from ..measure.faults import fault_episodes, fault_exits, fault_restarts
@@ -19,7 +20,7 @@ from ..results.model import Measurements, Results
 from ..settings import fault_plans
 from ..settings.model import Settings
 from .audit_writes import write_entries
-from .base import NOTE, Lines, Phase, PlanRemark
+from .base import NOTE, Lines, Phase, PlanRemark, Result
 from .folding import FoldInput
 from .planned_load import PlannedLoad, StepError
 from .step import Step, StepOptions
@@ -144,7 +145,7 @@ def is_steady(options: StepOptions) -> bool:
     return "fault" in options["step"] and options["step"]["fault"]["steady"]
 
 
-class FaultPhase(Phase):
+class FaultPhase(Phase[Result]):
     """The base class of the phases `faults`, `probe` and `recovery`, which signal each other through files."""
 
     beside: t.Literal["may", "must", "never"] = "must"
@@ -156,9 +157,10 @@ class FaultPhase(Phase):
         return options["fault"].get("span", 0.0) + restart + options["await_deadline"]
 
 
-class Faults(FaultPhase):
+class Faults(FaultPhase[FaultStepResult]):
     name = host = "faults"
     title = "Inject the faults"
+    result = FaultStepResult
     tasks = "phases/faults.yml"
     settings = ("fault", "fault_target", "fault_anyway", "fault_together", *(f"fault_{name}" for name in _SETTINGS))
     beside = "may"

@@ -11,9 +11,11 @@ from pathlib import Path
 
 from ...module_utils.node.processes.start_crash import StartCrash
 from ...module_utils.records.measurement import tree_at
+from ...module_utils.records.measurements import tree
+from ...module_utils.records.step import StepRecord
 from ..measure.bed_failures import LostHost
 from ..measure.clocks import Clocks
-from ..results.model import Measurements, StepRecord
+from ..results.model import Measurements
 from .step import StepOutline
 
 
@@ -63,16 +65,19 @@ class FoldInput:
     steps: Sequence[StepOutline]
     records: Mapping[str, StepRecord]
     seen: Observations
-    measurements: Measurements
+    measurements: tree.Measurements
 
-    def of_all_steps(self) -> list[Measurements]:
+    def record_of(self, step: StepOutline) -> StepRecord:
+        """Return a step's record, which is empty if the run never reached the step."""
+        return self.records.get(step["key"], StepRecord())
+
+    def of_all_steps(self) -> list[dict[str, object]]:
         """Return the measurements of each step."""
-        return [self.records.get(step["key"], {}).get("measurements", {}) for step in self.steps]
+        return [self.record_of(step).measurements or {} for step in self.steps]
 
-    def of_phase(self, phase: str) -> list[Measurements]:
-        """Return the measurements of each step of a phase."""
-        records = (self.records.get(step["key"], {}) for step in self.steps if step["phase"] == phase)
-        return [record["measurements"] for record in records if "measurements" in record]
+    def of_phase(self, phase: str) -> list[StepRecord]:
+        """Return the record of each step of a phase. Phase.results_in() gives their measurements."""
+        return [self.record_of(step) for step in self.steps if step["phase"] == phase]
 
 
 @dataclasses.dataclass(frozen=True)

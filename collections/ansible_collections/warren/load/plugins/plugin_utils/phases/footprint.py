@@ -14,7 +14,7 @@ from ..measure.entries import Entry, fact
 from ..measure.processes.leaks import leaks
 from ..results.model import Measurements, Results
 from ..settings.model import Settings
-from .base import Phase
+from .base import NoResult, Phase
 from .folding import FoldInput
 from .planned_load import PlannedLoad, SettingsError
 from .settle import Settle
@@ -79,9 +79,10 @@ def _format_interval(row: Measurements) -> str:
     return f" ({low} to {high})" if low and low != high else ""
 
 
-class FootprintPhase(Phase):
+class FootprintPhase(Phase[NoResult]):
     name = "footprint"
     title = "Measure the footprint of the processes"
+    result = NoResult
     tasks = "phases/footprint.yml"
     judge_as = "leak-detection"
     beside = "never"
@@ -98,8 +99,8 @@ class FootprintPhase(Phase):
             )
 
     def fold(self, run: FoldInput) -> Measurements:
-        footprints = [rows_at(footprint, "hosts") for footprint in run.of_phase(self.name) if "hosts" in footprint]
+        footprints = [rows_at(footprint, "hosts") for footprint in self.results_in(run) if "hosts" in footprint]
         # A side-by-side round times its deletes, but does not count what they leak.
-        settle_rounds = [footprint for footprint in run.of_phase(Settle.name) if "deleted" in footprint]
+        settle_rounds = [footprint for footprint in Settle().results_in(run) if "deleted" in footprint]
         leaked = leaks(settle_rounds, footprints, rows_at(run.seen.profiles, "goroutine_stacks"))
         return {"leaks": leaked} if leaked else {}

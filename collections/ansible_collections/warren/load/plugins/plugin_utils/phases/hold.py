@@ -9,10 +9,11 @@ from collections.abc import Iterator
 
 from ...module_utils.api.known_defects import RECORDS
 from ...module_utils.records.measurement import count_at, read, tree_at
+from ...module_utils.records.measurements.services import HoldResult
 from ...module_utils.text.units import pluralize
 from ..measure.entries import Entry, fact, main_fact, percentiles
 from ..measure.measures import Measure
-from ..results.model import Measurements, Results
+from ..results.model import Results
 from ..settings.load_plan import count_replacements
 from ..settings.model import Settings
 from . import timing
@@ -57,9 +58,10 @@ def _section(document: Results) -> Iterator[Entry]:
         yield fact(f"{name} Grew By", text)
 
 
-class Hold(Phase):
+class Hold(Phase[HoldResult]):
     name = module = "hold"
     title = "Hold the load"
+    result = HoldResult
     settings = ("hold", "churn", "churn_interval", "churn_purge")
     judge_as = "soak"
     resume = "never"
@@ -133,10 +135,10 @@ class Hold(Phase):
                 f"(warren_load_churn_purge is false). {RECORDS.assumption}",
             )
 
-    def services_created(self, measurements: Measurements) -> int:
+    def services_created(self, measurements: HoldResult) -> int:
         return count_at(measurements, "churn.created") or 0
 
-    def profile_arguments(self, measurements: Measurements) -> Arguments:
+    def profile_arguments(self, measurements: HoldResult) -> Arguments:
         return {
             "held_from": measurements.get("started"),
             "held_to": measurements.get("ended"),

@@ -10,13 +10,14 @@ from collections.abc import Iterator
 from ...module_utils.api.timers import HEARTBEAT
 from ...module_utils.generator.phases.faults import victims
 from ...module_utils.records.measurement import count_at, read
+from ...module_utils.records.measurements.containers import KillContainersResult
 from ...module_utils.text.units import pluralize
 from ..measure.calls import side_effects
 from ..measure.containers.container_lives import STATUS_CHECK
 from ..measure.containers.kill_steps import kills
 from ..measure.entries import Entry, main_fact
 from ..measure.measures import Measure
-from ..results.model import Measurements, Results
+from ..results.model import Results
 from ..settings.model import Settings
 from . import timing
 from .base import Arguments, Lines, Phase, Span
@@ -35,9 +36,10 @@ def _section(document: Results) -> Iterator[Entry]:
         yield main_fact(key if len(steps) > 1 else "Replaced", f"{killed - unreplaced} of {killed} {time_text}")
 
 
-class KillContainers(Phase):
+class KillContainers(Phase[KillContainersResult]):
     name = victims.PHASE
     title = "Kill containers and wait for their replacements"
+    result = KillContainersResult
     module = "_replacements"
     tasks = "phases/kill_containers.yml"
     settings = ("await_deadline",)
@@ -51,7 +53,7 @@ class KillContainers(Phase):
     def needs_running(self, step: Step) -> bool:
         return True
 
-    def gave_up(self, measurements: Measurements) -> bool:
+    def gave_up(self, measurements: KillContainersResult) -> bool:
         return bool(measurements.get("unreplaced"))
 
     def arguments(self, options: StepOptions) -> Arguments:

@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from ...module_utils.generator.engine.arrivals import RISING
 from ...module_utils.generator.side_by_side.spec import PAIRED
 from ...module_utils.records.measurement import lookup, read, rows_at, tail_of, text_at, value_at
+from ...module_utils.records.measurements.calls import LatencyResult
 from ...module_utils.text.units import quantity
 from ..display.blocks import Table
 from ..display.wording import rate_text
@@ -93,9 +94,10 @@ _CPU_PER_CALL = ("latency.turns.cpu_per_call", "cost.cpu_per_call")
 _BACKGROUND_CPU = ("latency.turns.background_cpu",)
 
 
-class Latency(call_phase.CallPhase):
+class Latency(call_phase.CallPhase[LatencyResult]):
     name = module = "latency"
     title = "Measure latency"
+    result = LatencyResult
     settings = (*call_phase.CallPhase.settings, "latency_concurrency")
     begins = (name, "started")
     sections = {"rates": _rates_section, "generators": _generators_section}
@@ -114,7 +116,7 @@ class Latency(call_phase.CallPhase):
         Measure("scheduler-period", "Scheduler period", "s", paths=("latency.probes.scheduler_period",), row=80),
     )
 
-    def conditions(self, measurements: Measurements) -> dict[str, str | None]:
+    def conditions(self, measurements: LatencyResult) -> dict[str, str | None]:
         # A side-by-side round lasts a fixed time.
         return {"number of measured calls": None} if measurements.get("arrivals") == PAIRED else {}
 
@@ -160,5 +162,5 @@ class Latency(call_phase.CallPhase):
                 "latency is reported but not judged.",
             )
 
-    def timed_calls(self, measurements: Measurements) -> Measurements:
+    def timed_calls(self, measurements: LatencyResult) -> Measurements:
         return measurements

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from ...module_utils.records.measurements.faults import ProbeResult
 from ..measure.measures import Measure
 from .base import Arguments
 from .faults import FaultPhase, is_steady
@@ -16,9 +17,10 @@ def puts_writes_at_risk(options: StepOptions) -> bool:
     return "fault" in options["step"] and options["fault"].get("role") in ("leader", "follower")
 
 
-class OutagePollsPhase(FaultPhase):
+class OutagePollsPhase(FaultPhase[ProbeResult]):
     name = module = "probe"
     title = "Probe reads and writes"
+    result = ProbeResult
     run_settings = ("probe_rate",)
     host = "probes"
     until = (RecoveryPhase.name, "probe-end")

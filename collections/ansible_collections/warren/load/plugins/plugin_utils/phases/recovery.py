@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from ...module_utils.node.faults.fault_kinds import RESTARTING
 from ...module_utils.records.measurement import value_at
+from ...module_utils.records.measurements.faults import RecoveryResult
 from ..measure.measures import Measure
-from ..results.model import Measurements
 from ..settings import fault_plans
 from . import timing
 from .base import Arguments, Span
@@ -16,9 +16,10 @@ from .faults import FaultPhase, is_steady
 from .step import Step, StepOptions
 
 
-class RecoveryPhase(FaultPhase):
+class RecoveryPhase(FaultPhase[RecoveryResult]):
     name = module = host = "recovery"
     title = "Watch workers and containers recover"
+    result = RecoveryResult
     run_settings = ("await_deadline",)
     watches = "load-over"
     on_timeline = ("started", "ended")
@@ -30,7 +31,7 @@ class RecoveryPhase(FaultPhase):
     def needs_running(self, step: Step) -> bool:
         return "fault" in step and step["fault"]["steady"]
 
-    def gave_up(self, measurements: Measurements) -> bool:
+    def gave_up(self, measurements: RecoveryResult) -> bool:
         return measurements.get("settled") is False
 
     def arguments(self, options: StepOptions) -> Arguments:
@@ -39,7 +40,7 @@ class RecoveryPhase(FaultPhase):
         restarts = options["fault"].get("kind") in RESTARTING and not options["fault"].get("final")
         return {**arguments, "steady": is_steady(options) or None, "_restarts": restarts or None}
 
-    def steady_since(self, measurements: Measurements) -> float | None:
+    def steady_since(self, measurements: RecoveryResult) -> float | None:
         return value_at(measurements, "ended") if measurements.get("settled") else None
 
     def estimate(self, options: StepOptions) -> Span:

@@ -9,6 +9,7 @@ from ...module_utils.api.dialect import Dialect
 from ...module_utils.api.images import image_name_error
 from ...module_utils.api.rollout_rpcs import UPDATE, unsupported_message
 from ...module_utils.generator.phases.rollouts.rolling_update import SUFFIX, has_second_tag
+from ...module_utils.records.measurements.rollouts import RollingUpdateResult
 from ...module_utils.text.units import pluralize, truncate_list
 from ..measure.measures import Measure
 from ..settings.model import Settings
@@ -28,6 +29,7 @@ def _has_own_registry(options: StepOptions) -> bool:
 class RollingUpdate(RolloutPhase):
     name = module = "rolling_update"
     title = "Roll out an update"
+    result = RollingUpdateResult
     settings = ("update_image", "await_deadline")
     rpc = UPDATE
     comparable = (Measure("update-time", "Time to update", "s", paths=("rolling_update.time",), row=140),)

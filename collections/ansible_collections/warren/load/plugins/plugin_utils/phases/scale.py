@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from ...module_utils.api.rollout_rpcs import SCALE
 from ...module_utils.generator.phases.rollouts.scale import DOUBLE, MAX_REPLICAS, target_replicas
+from ...module_utils.records.measurements.rollouts import ScaleResult
 from ...module_utils.text.units import pluralize
 from ..measure.measures import Measure
 from ..settings.model import Settings
@@ -20,6 +21,7 @@ from .step import StepOptions
 class Resize(RolloutPhase):
     name = module = "scale"
     title = "Scale the services"
+    result = ScaleResult
     settings = ("scale_to", "await_deadline")
     rpc = SCALE
     comparable = (Measure("scale-time", "Time to scale", "s", paths=("scale.time",), row=130),)

@@ -8,6 +8,7 @@ from __future__ import annotations
 import copy
 
 from ...module_utils.records.measurement import tree_at
+from ...module_utils.records.measurements.services import SettleResult
 from ...module_utils.text.units import pluralize
 from ..measure.rounds import with_caveats
 from ..results.model import Measurements
@@ -19,9 +20,10 @@ from .planned_load import Demand, PlannedLoad
 from .step import Step, StepOptions
 
 
-class Settle(Phase):
+class Settle(Phase[SettleResult]):
     name = module = "settle"
     title = "Delete the services and let the cluster settle"
+    result = SettleResult
     settings = ("settle",)
     beside = "never"
     resume = "never"

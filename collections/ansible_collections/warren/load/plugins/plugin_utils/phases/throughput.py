@@ -9,6 +9,7 @@ from collections.abc import Iterator
 
 from ...module_utils.api.timers import SCHEDULER_TICK
 from ...module_utils.records.measurement import read, require, rows_at, tree_at, value_at
+from ...module_utils.records.measurements.calls import ThroughputResult
 from ...module_utils.text.units import pluralize
 from ..display.wording import highest_rate_text, rate_text
 from ..measure.entries import Entry, fact, main_fact, percentiles
@@ -55,9 +56,10 @@ def _format_rate(loop: Measurements, path: str) -> str:
     return (f"{rate:.0f} calls/s" if rate else "no answer") + f", {loop['error_count']} errors"
 
 
-class Throughput(call_phase.CallPhase):
+class Throughput(call_phase.CallPhase[ThroughputResult]):
     name = module = "throughput"
     title = "Measure throughput"
+    result = ThroughputResult
     yields = ("latency",)
     begins = (name, "started")
     sections = {"throughput": _section}
@@ -104,11 +106,11 @@ class Throughput(call_phase.CallPhase):
             "sustained rate",
         )
 
-    def conditions(self, measurements: Measurements) -> dict[str, str | None]:
+    def conditions(self, measurements: ThroughputResult) -> dict[str, str | None]:
         # The call count and the planned rate depend on the measured throughput, so they may differ between runs.
         return {"number of measured calls": None, "planned rate": None}
 
-    def timed_calls(self, measurements: Measurements) -> Measurements | None:
+    def timed_calls(self, measurements: ThroughputResult) -> Measurements | None:
         return tree_at(measurements, "planned") or None
 
     def fold(self, run: FoldInput) -> Measurements:

@@ -11,6 +11,7 @@ from pathlib import Path
 from ...module_utils.api.images import UNSTARTABLE
 from ...module_utils.generator.phases import unstartable
 from ...module_utils.records.measurement import count_at, read, tree_at
+from ...module_utils.records.measurements.containers import UnstartableResult
 from ...module_utils.text.units import pluralize
 from ..measure.containers.start_reports import start_report_metrics
 from ..measure.entries import Entry, main_fact
@@ -31,9 +32,10 @@ def _section(document: Results) -> Iterator[Entry]:
     yield main_fact("Reported", f"{reported} of {reported + overdue} within {read(step, 'timeout')}s")
 
 
-class Unstartable(Phase):
+class Unstartable(Phase[UnstartableResult]):
     name = unstartable.PHASE
     title = "Try containers that cannot start"
+    result = UnstartableResult
     module = "_unstartable"
     tasks = "phases/unstartable.yml"
     private = True

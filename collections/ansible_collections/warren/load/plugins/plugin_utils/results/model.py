@@ -42,23 +42,6 @@ class MeasuredValue(t.TypedDict):
     unjudged: t.NotRequired[str]  # the reason why the value is not judged against a limit
 
 
-class StepRecord(t.TypedDict, total=False):
-    """The result that a step's Ansible module returned. It is empty if the run never reached the step."""
-
-    measurements: Measurements
-    audit: Audit
-    stopped: str | None  # why the step ended before it was done
-    problems: list[str]
-    retries: dict[str, int]
-    managers: list[dict[str, object]]  # set only by the preflight step
-    msg: str
-    changed: bool
-    failed: bool
-    skipped: bool
-    skipped_for: str  # the id of the step that gave up on the containers that this one needs
-    unreachable: bool
-
-
 class PhaseRow(t.TypedDict):
     """The status and duration of a step, or of a fixed stage of the run such as the cleanup."""
 

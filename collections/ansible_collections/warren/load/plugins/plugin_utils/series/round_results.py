@@ -12,6 +12,7 @@ import typing as t
 from ...module_utils.generator.side_by_side.spec import CHECKS
 from ...module_utils.judge import judging, per_step, rows
 from ...module_utils.records.measurement import rows_at, text_at, texts_at
+from ...module_utils.records.step import StepRecord
 from ..measure.containers import fleet_stats
 from ..measure.processes import process_figures
 from ..phases.folding import Observations
@@ -30,7 +31,7 @@ if t.TYPE_CHECKING:
     from ...module_utils.generator.side_by_side.spec import SideResult
     from ...module_utils.text.masking import Secrets
     from ..phases.step import StepOutline
-    from ..results.model import Measurements, Results, StepRecord
+    from ..results.model import Measurements, Results
 
 # The objectives for which a round has measurements.
 OBJECTIVES = (

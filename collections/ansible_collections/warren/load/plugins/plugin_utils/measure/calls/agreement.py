@@ -8,8 +8,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ....module_utils.records.measurement import require, rows_at, texts_at, tree_at
+from ....module_utils.records.step import StepRecord
 from ....module_utils.text.units import all_of, pluralize
-from ...results.model import Measurements, StepRecord
+from ...results.model import Measurements
 
 
 def agreement_metrics(records: Iterable[StepRecord]) -> Measurements:

@@ -8,8 +8,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from ....module_utils.records.measurement import count_at, texts_at, tree_at, value_at
+from ....module_utils.records.step import StepRecord
 from ....module_utils.text.units import number
-from ...results.model import Measurements, StepRecord
+from ...results.model import Measurements
 
 
 def invariant_metrics(records: Iterable[StepRecord], measurements: Measurements) -> Measurements:

@@ -8,7 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 
 from ....module_utils.records.measurement import count_at, counts_at, texts_at, tree_at
-from ...results.model import Measurements, StepRecord
+from ....module_utils.records.step import StepRecord
+from ...results.model import Measurements
 
 MAX_EXAMPLES = 5
 

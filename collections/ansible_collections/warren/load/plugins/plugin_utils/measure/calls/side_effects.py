@@ -8,7 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ....module_utils.records.measurement import count_at, tree_at
-from ...results.model import Measurements, StepRecord
+from ....module_utils.records.step import StepRecord
+from ...results.model import Measurements
 
 KEY = "side_effects"
 

@@ -16,7 +16,8 @@ from ....module_utils.generator.phases.unstartable import OVERDUE, REPORTED
 from ....module_utils.node.containers.containerd import RUNNING
 from ....module_utils.node.sampler.start_errors import ID_CHARS
 from ....module_utils.records.measurement import require, rows_at, text_at, texts_at, tree_at
-from ...results.model import Measurements, StepRecord
+from ....module_utils.records.step import StepRecord
+from ...results.model import Measurements
 
 # What containerd had of a container, if it did not have the container itself.
 NO_IMAGE, IMAGE_ONLY = "no image", "image only"

@@ -15,7 +15,8 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from ....module_utils.api.known_defects import EARLY_STOPS, FORGOTTEN_CONTAINERS
 from ....module_utils.records.measurement import require, text_at, texts_at, tree_at, value_at
-from ...results.model import Measurements, StepRecord
+from ....module_utils.records.step import StepRecord
+from ...results.model import Measurements
 from ..processes.process_figures import worker_rows
 from .container_records import Watch
 

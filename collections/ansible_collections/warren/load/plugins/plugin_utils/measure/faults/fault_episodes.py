@@ -9,7 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from ....module_utils.records.measurement import lookup, require, rows_at, text_at, tree_at
-from ...results.model import Measurements, StepRecord
+from ....module_utils.records.step import StepRecord
+from ...results.model import Measurements
 from . import fault_figures
 
 Row = Mapping[str, object]

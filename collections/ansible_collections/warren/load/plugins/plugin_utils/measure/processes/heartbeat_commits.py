@@ -13,12 +13,13 @@ from ....module_utils.api.schema import METHODS
 from ....module_utils.api.timers import HEARTBEAT
 from ....module_utils.node.sampler import counters
 from ....module_utils.records.measurement import count_at, counts_at, lookup, rows_at, text_at, tree_at, value_at
+from ....module_utils.records.step import StepRecord
 from .process_figures import worker_rows
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from ...results.model import Measurements, StepRecord
+    from ...results.model import Measurements
 
 STEADY_PHASES = ("latency", "hold")
 COMMITS_PER_CONTAINER = 6  # at most: its creation, its states, the mark for shutdown, and its removal

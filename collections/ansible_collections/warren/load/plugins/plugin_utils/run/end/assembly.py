@@ -16,6 +16,7 @@ from ....module_utils.judge.conclusion import conclude_with_reason
 from ....module_utils.judge.model import Conclusion, Judgement
 from ....module_utils.judge.per_step import unused_id
 from ....module_utils.records.measurement import require, rows_at, texts_at, tree_at
+from ....module_utils.records.step import StepRecord
 from ....module_utils.records.unreadable import UnreadableTally
 from ....module_utils.text.masking import NOTHING_KNOWN, Secrets
 from ...ansible_glue.shell import split_error
@@ -40,7 +41,6 @@ from ...results.model import (
     Owed,
     PhaseRow,
     Results,
-    StepRecord,
     Timeline,
 )
 from ...results.plain_data import plain

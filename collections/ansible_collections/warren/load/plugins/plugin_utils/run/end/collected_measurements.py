@@ -10,13 +10,13 @@ import json
 import typing as t
 from pathlib import Path
 
+from ....module_utils.records.step import StepRecord
 from ...explain.families import histories
 from ...measure.containers import fleet_stats
 from ...measure.processes import process_figures
 from ...phases import PHASES
 from ...phases.folding import Observations
 from ...results import model
-from ...results.model import StepRecord
 from .. import abort
 from ..begin import builds
 from ..load import faults

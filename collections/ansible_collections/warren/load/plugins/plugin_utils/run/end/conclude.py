@@ -81,7 +81,7 @@ def _start_objectives(run: Run, outcome: CollectedMeasurements) -> dict[str, obj
 
 def _profile_arguments(run: Run) -> dict[str, object]:
     outcome, state = CollectedMeasurements(run), run.state
-    measured = [(phase, outcome.of_phase(name)) for name, phase in PHASES.items()]
+    measured = [(phase, phase.result_of(outcome.of_phase(name))) for name, phase in PHASES.items()]
     # If the run keeps its services, report 0 as removed, which disables the leak check on the profiles.
     created_counts = (phase.services_created(measurements) for phase, measurements in measured)
     removed_services = 0 if run.settings["keep"] else sum(created_counts)

@@ -13,6 +13,9 @@ from pathlib import Path
 
 from ....module_utils.judge.causes import PHASE_FAMILIES
 from ....module_utils.records.measurement import rows_at, texts_at, tree_at, value_at
+from ....module_utils.records.measurements import tree
+from ....module_utils.records.shapes import load
+from ....module_utils.records.step import StepRecord
 from ...measure import bed_failures, defects, published_targets
 from ...measure.calls import agreement, invariants, replies, rpcs, side_effects
 from ...measure.containers import container_lives, failed_starts, kill_steps, own_kills, stops, unnoticed
@@ -32,7 +35,7 @@ from ...phases import PHASES, phase_of
 from ...phases.folding import FoldInput, Observations
 from ...phases.step import StepOutline
 from ...profiles import captured
-from ...results.model import Measurements, Outcome, PhaseRow, StepRecord
+from ...results.model import Measurements, Outcome, PhaseRow
 from . import peaks
 
 if t.TYPE_CHECKING:
@@ -62,13 +65,13 @@ def fold(
     observations = observations or Observations()
     samplers = list(own_kills.without_own_kills(observations.samplers, observations.removed))
     observations = dataclasses.replace(observations, samplers=samplers)
+    records = {key: load(StepRecord, record) for key, record in records.items()}
     records = stops.with_deferred_stops(fault_episodes.without_aftermath(steps, records))
     results = by_phase(steps, records)
-    measurements: Measurements = {
-        name: result["measurements"] for name, result in results.items() if "measurements" in result
-    }
+    of_phases = {name: result["measurements"] for name, result in results.items() if "measurements" in result}
+    measurements: Measurements = load(tree.Measurements, of_phases)
     separate_records = {step["key"]: records.get(step["key"], {}) for step in steps if step["separate"]}
-    fold_input = FoldInput(steps, records, observations, measurements)
+    fold_input = FoldInput(steps, records, observations, t.cast("tree.Measurements", measurements))
     if observations.resources:
         measurements["resources"] = observations.resources
     for phase in PHASES.values():
@@ -228,8 +231,8 @@ def _cost(run: FoldInput) -> Measurements:
     observations = run.seen
     calls = [
         timed
-        for name, phase in PHASES.items()
-        for measured in run.of_phase(name)
+        for phase in PHASES.values()
+        for measured in phase.results_in(run)
         if (timed := phase.timed_calls(measured))
     ]
     # Also count the managers that preflight found, because the inventory may list only one API address.

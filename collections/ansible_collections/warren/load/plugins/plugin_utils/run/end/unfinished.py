@@ -18,13 +18,13 @@ from ....module_utils.node.state import state_folder
 from ....module_utils.node.system import process_table
 from ....module_utils.records.journal import BEGINS, ENDED, FAULT_OVER, read
 from ....module_utils.records.measurement import value_at
+from ....module_utils.records.step import StepRecord
 from ....module_utils.text import untrusted
 from ...actions.playbook_process import playbook_pid
 from ...phases import phase_of
 from ...phases.folding import InterruptedStep
 from ...phases.step import StepOutline
 from ...plan.scenario_files import ScenarioError
-from ...results.model import StepRecord
 from ...results.plain_data import encode
 from ...results.results_error import ResultsError
 from ...results.run_folders import prepare, write

@@ -130,7 +130,8 @@ def start(run: Run, host: StageHost, step: Step) -> Result:
         result = keep_result(run, step, result)
         if bed_failure := result.get("audit", {}).get("test_bed"):
             raise StageError(f"The run was ended, because {bed_failure['failure']}.")
-        reason = phase_of(step).reason_to_give_up(result.get("measurements", {}))
+        phase = phase_of(step)
+        reason = phase.reason_to_give_up(phase.result_of(result.get("measurements")))
         if reason and run.settings["give_up"]:
             raise StageError(f"{reason}, so the remaining steps were skipped (warren_load_give_up=false runs them).")
         return result
@@ -199,7 +200,8 @@ def _step_that_gave_up(run: Run) -> Step | None:
     """Return the last step that waited for containers, if it gave up."""
     for step in reversed(run.schedule.steps):
         measurements = run.state.records.get(step["key"], {}).get("measurements")
-        gave_up = None if measurements is None else phase_of(step).gave_up(measurements)
+        phase = phase_of(step)
+        gave_up = None if measurements is None else phase.gave_up(phase.result_of(measurements))
         if gave_up is not None:
             return step if gave_up else None
     return None

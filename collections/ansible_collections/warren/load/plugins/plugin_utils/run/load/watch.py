@@ -279,4 +279,5 @@ def steady_load_start(run: Run) -> float | None:
     if not changing_steps:
         return None
     last_step = changing_steps[-1]
-    return phase_of(last_step).steady_since(run.state.records.get(last_step["key"], {}).get("measurements", {}))
+    phase = phase_of(last_step)
+    return phase.steady_since(phase.result_of(run.state.records.get(last_step["key"], {}).get("measurements")))
