@@ -19,10 +19,17 @@ import yaml
 ROOT = Path(__file__).resolve().parent.parent
 sys.path.insert(0, str(ROOT / "collections"))
 
+from setting_files import description, values_sentence
+
 from ansible_collections.warren.load.plugins.module_utils.judge import measurement_schema as schema
 from ansible_collections.warren.load.plugins.module_utils.judge.cause_table import CAUSES
 from ansible_collections.warren.load.plugins.module_utils.judge.limits import limit_text
-from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import (
+    NUMBER_LIMIT,
+    PREFIX,
+    SETTINGS,
+    Setting,
+)
 
 COLLECTION = ROOT / "collections/ansible_collections/warren/load"
 ROLES = COLLECTION / "roles"
@@ -42,38 +49,33 @@ def table(head: list[str], rows: list[list[str]]) -> str:
     return "\n".join(f"| {' | '.join(cells)} |" for cells in lines)
 
 
-def default(option: dict[str, t.Any]) -> str:
-    if "default" not in option:
+def default(setting: Setting) -> str:
+    if setting.default is None:
         return ""
-    value = option["default"]
-    return f"`{str(value).lower() if isinstance(value, bool) else value}`"
+    return f"`{str(setting.default).lower() if isinstance(setting.default, bool) else setting.default}`"
 
 
-def meaning(text: str) -> str:
+def meaning(setting: Setting) -> str:
     """A setting's description, without the sentences about its type that a reader can do without."""
-    text = re.sub(r" (Integer|Number), [01] or more\.", "", text)
-    text = re.sub(r"(Duration in \w+), [01] or more\.", r"\1.", text)
-    if text.startswith("Whether "):
-        text = text.replace(" Boolean.", "")
-    if choices := re.search(r" One of ((?:`[^`]+`(?:, )?)+)\.", text):
-        rest = text.replace(choices[0], "")
-        if all(choice in rest for choice in choices[1].split(", ")):
-            return rest
-    return text
+    values = values_sentence(setting)
+    has_usual_range = setting.minimum in (0, 1) and setting.maximum == NUMBER_LIMIT
+    if setting.type == "duration" and has_usual_range:
+        values = f"Duration in {setting.unit}."
+    is_obvious = {
+        "integer": has_usual_range,
+        "number": has_usual_range,
+        "boolean": setting.description.startswith("Whether "),
+        "text": all(f"`{choice}`" in plain(setting.description) for choice in setting.choices),
+    }
+    return plain(description(setting, "" if is_obvious.get(setting.type) else values))
 
 
 @functools.cache
 def settings() -> str:
-    """A row for each public variable, in the order of the role's argument_specs.yml."""
-    specs = yaml.safe_load((ROLES / "cluster/meta/argument_specs.yml").read_text(encoding="utf-8"))
+    """A row for each public variable, in the order of settings.yml."""
     sections: dict[str, list[list[str]]] = {}
-    for name, option in specs["argument_specs"]["main"]["options"].items():
-        section = SETTINGS[name.removeprefix(PREFIX)].section
-        description = option["description"]
-        sentences = description if isinstance(description, list) else [description]
-        sections.setdefault(section, []).append(
-            [f"`{name}`", default(option), meaning(" ".join(map(plain, sentences)))]
-        )
+    for name, setting in SETTINGS.items():
+        sections.setdefault(setting.section, []).append([f"`{PREFIX}{name}`", default(setting), meaning(setting)])
     head = ["variable", "default", "meaning"]
     return "\n\n".join(f"## {title}\n\n{table(head, rows)}" for title, rows in sections.items())
 

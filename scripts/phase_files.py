@@ -1,4 +1,4 @@
-"""Writes the files that follow from the phases and the settings: the scenario schema, routes, and the settings' type.
+"""Writes the files that follow from the phases: the scenario schema and the routes.
 
 `make format` runs this. test_phase_files.py fails while a file is out of date.
 """
@@ -17,21 +17,8 @@ sys.path.insert(0, str(ROOT / "collections"))
 from ansible_collections.warren.load.plugins.module_utils.judge.rows import SCENARIOS
 from ansible_collections.warren.load.plugins.plugin_utils.phases import PHASE_OF_MODULE, PUBLIC_PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.plan import scenario_files
-from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import PASS_THROUGH
-from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SETTINGS
 
 COLLECTION = ROOT / "collections/ansible_collections/warren/load"
-SETTINGS_PACKAGE = COLLECTION / "plugins/plugin_utils/settings"
-TYPES = {"Boolean": "bool", "Integer": "int", "Number": "float", "Duration": "float", "List": "list[str]"}
-NAME_TYPES = {
-    "bool": "BoolName",
-    "int": "IntName",
-    "int | None": "OptionalIntName",
-    "float": "FloatName",
-    "float | None": "OptionalFloatName",
-    "str": "TextName",
-    "list[str]": "ListName",
-}
 Schema = dict[str, t.Any]
 
 
@@ -102,29 +89,10 @@ def runtime() -> str:
     return content
 
 
-def declared() -> str:
-    """Return a TypedDict of the declared settings that model.py does not have, and the settings' names by type."""
-    model = (SETTINGS_PACKAGE / "model.py").read_text(encoding="utf-8")
-    derived = re.findall(r"(?m)^    (\w+):", model.split("# Each class below is a part of Settings")[1])
-    types = {}
-    for name, setting in SETTINGS.items():
-        kind = TYPES.get(setting.kind, "str")
-        types[name] = f"{kind} | None" if kind in ("int", "float") and setting.default is None else kind
-    fields = "".join(f"    {name}: {types[name]}\n" for name in PASS_THROUGH if name not in derived)
-    literals = ""
-    for kind, alias in NAME_TYPES.items():
-        names = "".join(f'    "{name}",\n' for name in types if types[name] == kind)
-        literals += f"{alias} = t.Literal[\n{names}]\n"
-    licence = model.partition('"""')[0]
-    docstring = '"""The types of the declared settings. `make format` writes this file."""'
-    return f"{licence}{docstring}\n\nimport typing as t\n\n{literals}\n\nclass Declared(t.TypedDict):\n{fields}"
-
-
 def contents() -> dict[Path, str]:
     return {
         COLLECTION / "docs/scenario.schema.json": json.dumps(schema(), indent=1) + "\n",
         COLLECTION / "meta/runtime.yml": runtime(),
-        SETTINGS_PACKAGE / "declared.py": declared(),
     }
 
 

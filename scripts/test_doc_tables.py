@@ -9,6 +9,8 @@ import doc_tables
 import pytest
 from doc_tables import COLLECTION, ROOT
 
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import Setting
+
 README = ROOT / "README.md"
 PAGES = sorted(
     [
@@ -54,15 +56,18 @@ def test_a_page_without_a_place_for_its_table_is_an_error() -> None:
 
 
 def test_a_type_is_left_out_only_if_the_description_has_it() -> None:
-    assert doc_tables.meaning("Whether to wipe. Boolean.") == "Whether to wipe."
-    assert doc_tables.meaning("`a` is fast, `b` slow. One of `a`, `b`.") == "`a` is fast, `b` slow."
-    assert doc_tables.meaning("`a` is fast. One of `a`, `b`.") == "`a` is fast. One of `a`, `b`."
+    assert doc_tables.meaning(Setting("", "Whether to wipe.", "boolean")) == "Whether to wipe."
+    assert doc_tables.meaning(Setting("", "V(a) is fast, V(b) slow.", choices=["a", "b"])) == "`a` is fast, `b` slow."
+    assert doc_tables.meaning(Setting("", "V(a) is fast.", choices=["a", "b"])) == "`a` is fast. One of `a`, `b`."
 
 
 def test_a_range_is_left_out_only_if_it_is_obvious() -> None:
-    assert doc_tables.meaning("Number of workers. Integer, 0 or more.") == "Number of workers."
-    assert doc_tables.meaning("The wait. Duration in hours, 1 or more.") == "The wait. Duration in hours."
-    assert doc_tables.meaning("The rate. Number, 10 or more.") == "The rate. Number, 10 or more."
+    assert doc_tables.meaning(Setting("", "Number of workers.", "integer")) == "Number of workers."
+    assert (
+        doc_tables.meaning(Setting("", "The wait.", "duration", unit="hours", minimum=1))
+        == "The wait. Duration in hours."
+    )
+    assert doc_tables.meaning(Setting("", "The rate.", "number", minimum=10)) == "The rate. Number, 10 or more."
 
 
 def test_limits_are_written_with_their_direction_and_scales() -> None:

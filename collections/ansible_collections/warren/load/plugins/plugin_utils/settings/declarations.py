@@ -1,13 +1,13 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The settings, as roles/cluster/meta/argument_specs.yml declares them."""
+"""The settings, as roles/cluster/files/settings.yml declares them."""
 
 from __future__ import annotations
 
 import math
-import re
 import typing as t
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -34,46 +34,42 @@ ARGUMENTS = {
 }
 NUMBER_LIMIT = 1e9  # exclusive upper bound of the numeric settings that declare no maximum
 UNITS = {"milliseconds": 0.001, "seconds": 1.0, "hours": 3600.0}
-# Matches the type and range at the end of a setting's description. The syntax is documented in argument_specs.yml.
-TYPE_PATTERN = re.compile(
-    r"(?: (?P<kind>Boolean|Integer|Number|Duration|List|One of)(?: in (?P<unit>\w+))?"
-    r"(?:, (?P<minimum>\S+) (?:or more|to (?P<maximum>\S+))| (?P<choices>V\([^.]+\))|, or separated by commas)?\.)?"
-    r"(?: Short name C\((?P<short>\w+)\)\.)?$"
-)
 
-
-class _Option(t.TypedDict):
-    description: str | list[str]
-    default: t.NotRequired[object]
+Kind = t.Literal["text", "boolean", "integer", "number", "duration", "list"]
+Scope = t.Literal["cluster", "node", "host", "new_hosts"]
 
 
 @dataclass(frozen=True)
 class Setting:
-    """The declaration of one setting. ``name`` is its name without the prefix `warren_load_`."""
+    """The declaration of one setting. The head of settings.yml explains the fields."""
 
-    name: str
     section: str
-    kind: str
-    default: object
-    short: str
-    choices: tuple[str, ...]
-    unit: str  # the unit of a duration setting; it applies to input without a unit and to the parsed value
-    minimum: float
-    maximum: float
+    description: str
+    type: Kind = "text"
+    choices: Sequence[str] = ()
+    unit: str = ""  # it applies to input without a unit, and to the parsed value
+    minimum: float = 0
+    maximum: float = NUMBER_LIMIT
+    default: object = None
+    short: str = ""
+    scope: Scope = "cluster"
+    incidental: bool = False
+    ansible_type: str = ""
+    plugin_options: Sequence[str] = ()
 
     def parse(self, value: object) -> str | bool | float | list[str]:
         """Convert ``value`` to the setting's type. If it is invalid, raise a ValueError that says how to fix it."""
         text = as_text(value)
-        if self.kind == "List":
+        if self.type == "list":
             return [as_text(word).strip() for word in (value if isinstance(value, list) else text.split(","))]
-        if self.kind == "Boolean":
+        if self.type == "boolean":
             try:
                 return boolean(text)
             except TypeError:
                 raise ValueError("use true or false") from None
-        if self.kind == "Duration":
+        if self.type == "duration":
             return self._parse_duration(text)
-        if self.kind in ("Integer", "Number"):
+        if self.type in ("integer", "number"):
             return self._parse_number(text)
         if self.choices and text not in self.choices:
             raise ValueError(f"choose one of {', '.join(self.choices)}")
@@ -93,7 +89,7 @@ class Setting:
         return f"{value:.10g} {self.unit.removesuffix('s') if value == 1 else self.unit}"
 
     def _parse_number(self, text: str) -> float:
-        is_integer = self.kind == "Integer"
+        is_integer = self.type == "integer"
         try:
             number = float(text)
         except ValueError:
@@ -116,50 +112,24 @@ def as_text(value: object) -> str:
         return hex(value) if isinstance(value, int) else f"<{type(value).__name__}>"  # one that holds such an integer
 
 
-def _parse_option(name: str, section: str, option: _Option) -> Setting:
-    description = option["description"]
-    type_match = t.cast(
-        "re.Match[str]", TYPE_PATTERN.search(description if isinstance(description, str) else description[-1])
-    )
-    kind = type_match["kind"] or "Text"
-    return Setting(
-        name=name,
-        section=section,
-        kind=kind,
-        default=option.get("default"),
-        short=type_match["short"] or "",
-        choices=tuple(re.findall(r"V\((.+?)\)", type_match["choices"] or "")),
-        unit=type_match["unit"] or "",
-        minimum=float(type_match["minimum"] or 0),
-        maximum=float(type_match["maximum"] or NUMBER_LIMIT),
-    )
-
-
 def read(text: str) -> dict[str, Setting]:
-    """Parse the text of an argument spec, and return its settings by name, in file order."""
-    options = yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))["argument_specs"]["main"]["options"]
-    settings, section = {}, ""
-    for heading, name in re.findall(rf"^ {{6}}(?:# (.+)|{PREFIX}(\w+):)", text, re.MULTILINE):
-        section = heading or section
-        if name:
-            settings[name] = _parse_option(name, section, options[PREFIX + name])
-    return settings
+    """Return the settings that a text in the format of settings.yml declares, by name, in file order."""
+    sections = yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))
+    return {name: Setting(title, **fields) for title, section in sections.items() for name, fields in section.items()}
 
 
 def in_sections(*titles: str) -> frozenset[str]:
-    """Return the names of the settings that are listed under the given section titles of the argument spec."""
     return frozenset(name for name, setting in SETTINGS.items() if setting.section in titles)
 
 
-SETTINGS = read(Path(COLLECTION, "roles/cluster/meta/argument_specs.yml").read_text(encoding="utf-8"))
+def _in_scopes(*scopes: Scope) -> frozenset[str]:
+    return frozenset(name for name, setting in SETTINGS.items() if setting.scope in scopes)
+
+
+SETTINGS = read(Path(COLLECTION, "roles/cluster/files/settings.yml").read_text(encoding="utf-8"))
 SHORT_NAMES = {setting.short: PREFIX + name for name, setting in SETTINGS.items() if setting.short}
-HOST_CREATION = in_sections("Creating hosts")
-PER_HOST = in_sections("For single hosts, in the inventory")
-PER_NODE_SETTINGS = (
-    PER_HOST
-    | in_sections("Simulator and hollow workers")
-    | {"sandbox", "provider", "worker_kind", "install_runtime", "binary_sha256", "state_dir", "wipe", "wheels"}
-    | {"image_archive", "memory_profile_rate", "access_from"}
-)
-# The settings that can differ between nodes. They include `binary`, because hosts may need different builds.
-PER_NODE = PER_NODE_SETTINGS | {"binary"}
+HOST_CREATION = _in_scopes("new_hosts")
+PER_HOST = _in_scopes("host")
+PER_NODE = _in_scopes("host", "node")
+# Hosts may need different builds, but only the generator's `binary` says whether the playbooks start the cluster.
+PER_NODE_SETTINGS = PER_NODE - {"binary"}

@@ -152,7 +152,7 @@ def _remedy_for_space(variable: str, value: str, dropped: list[str]) -> str:
     separate_remedy = "give it one value, each other setting as -e NAME=VALUE, and each file as -e @FILE"
     if any(setting_of(word) or word.startswith("@") for word in dropped):
         return separate_remedy
-    if setting.kind == "List":
+    if setting.type == "list":
         return "separate its items with commas, without spaces"
     try:
         setting.parse(" ".join([value, *dropped]).strip())

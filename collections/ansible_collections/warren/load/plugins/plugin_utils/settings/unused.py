@@ -56,17 +56,8 @@ USED: dict[str, Collection[str]] = {
     "history": {"results_dir"},
     "profile-view": (),
 }
-# The settings that say only where or how a run works. Without any other one, it would test something else.
-INCIDENTAL = (
-    in_sections("Connection and folders", "Permissions", "Profiles", "Start and end of a run")
-    | PER_HOST
-    | {"cluster", "sandbox", "provider", "netns_name", "netns_directory", "wheels", "wipe", "access_from"}
-    | {"install_runtime", "missing_workers", "container_memory", "binary_sha256", "clock_factor", "seed", "give_up"}
-    | {"create_deadline", "await_deadline", "cleanup_deadline", "fault_anyway", "fault_together"}
-    | {"owner", "expires_after", "answer_deadline", "ssh_from", "ssh_public_key", "all_regions", "zone"}
-    | {"netns_range", "machine_prices", "spot"}
-)
-TESTED = ALL - INCIDENTAL
+# The settings without which a run would test something else.
+TESTED = frozenset(name for name, setting in SETTINGS.items() if not setting.incidental)
 CLOUDS = ("aws", "hetzner")
 PROVIDERS = {
     **dict.fromkeys(HOST_CREATION - {"manager_hosts", "worker_hosts", "generator_hosts", "answer_deadline"}, CLOUDS),

@@ -17,7 +17,7 @@ from .declared import BoolName, FloatName, IntName, ListName, OptionalFloatName,
 EMPTY = (None, "", "None")
 MAX_SHOWN_LENGTH = 100  # maximum characters of a value in a message
 # Factories for the empty value of an unset setting without a default, by type. Other types get None.
-UNSET = {"Boolean": bool, "List": list, "Text": str, "One of": str}
+UNSET = {"boolean": bool, "list": list, "text": str}
 
 _Default = t.TypeVar("_Default")
 
@@ -88,8 +88,8 @@ class Public:
                 self.record_invalid(name, value, str(error))
         default = setting.default if default is None else default
         if default is None:
-            return UNSET[setting.kind]() if setting.kind in UNSET else None
-        return setting.parse(default) if setting.kind == "List" else default
+            return UNSET[setting.type]() if setting.type in UNSET else None
+        return setting.parse(default) if setting.type == "list" else default
 
     def record_invalid(self, name: str, value: object, remedy: str) -> None:
         """Record an error that quotes the setting's invalid value and says how to fix it."""

@@ -7,31 +7,30 @@
 from __future__ import annotations
 
 import datetime as dt
+import importlib
 import re
 from pathlib import Path
-from typing import Any
+from typing import Any, get_args
 
 import pytest
-import yaml
+from ansible.module_utils.common.yaml import yaml_load
 
 from ansible_collections.warren.load.plugins.module_utils.generator.engine import arrivals
 from ansible_collections.warren.load.plugins.module_utils.node.faults.fault_kinds import KINDS
-from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import cloud_hosts, host_facts
 from ansible_collections.warren.load.plugins.plugin_utils.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_facts, declarations
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster.inventory import Surroundings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster.topology import SCALES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SETTINGS
-from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import known_setting_names
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
 
 def names(*kinds: str) -> list[str]:
-    return [name for name, setting in SETTINGS.items() if setting.kind in kinds]
+    return [name for name, setting in SETTINGS.items() if setting.type in kinds]
 
 
-WHOLE, FRACTIONS, TIMES, FLAGS = names("Integer"), names("Number"), names("Duration"), names("Boolean")
+WHOLE, FRACTIONS, TIMES, FLAGS = names("integer"), names("number"), names("duration"), names("boolean")
 FITTING = {
     "port_base": 20000,
     "managers": 5,
@@ -68,36 +67,30 @@ def derived(name: str, value: Any) -> dict[str, Any]:
     return {"errors": sorted(errors), "found": found}
 
 
-def test_every_description_ends_in_a_form_that_is_understood() -> None:
-    """A mistyped form would silently make the setting text."""
-    spec = yaml.safe_load(Path(COLLECTION, "roles/cluster/meta/argument_specs.yml").read_text(encoding="utf-8"))
-    options = spec["argument_specs"]["main"]["options"]
-    assert set(options) == known_setting_names()
-    for name, setting in SETTINGS.items():
-        option = options[f"warren_load_{name}"]
-        rest = declarations.TYPE_PATTERN.sub("", "".join(option["description"]))
-        assert not re.search(r"Boolean|Integer|Number,|Duration in|One of|List,|Short name", rest), name
-        assert setting.kind != "Duration" or setting.unit in declarations.UNITS
-        if setting.kind == "Text" and option["type"] not in ("str", "path"):
-            assert name in ("binary_sha256", "machine_types", "machine_prices"), f"{name} needs a form"
-        if setting.default is not None and setting.kind != "List":
-            assert setting.parse(setting.default) == setting.default
+@pytest.mark.parametrize("name", SETTINGS)
+def test_a_declaration_is_consistent(name: str) -> None:
+    setting = SETTINGS[name]
+    assert setting.type in get_args(declarations.Kind)
+    assert setting.scope in get_args(declarations.Scope)
+    assert setting.unit in (declarations.UNITS if setting.type == "duration" else [""])
+    assert not setting.choices or setting.type == "text"
+    assert setting.type in ("integer", "number", "duration") or (setting.minimum, setting.maximum) == (0, 1e9)
+    assert not re.search(r"Boolean|Integer|Number,|Duration in|One of|List,|Short name", setting.description)
+    if setting.default is not None and setting.type != "list":
+        assert setting.parse(setting.default) == setting.default
 
 
 def test_choices_are_those_that_the_code_knows() -> None:
     for name, choices in (("scale", SCALES), ("fault", KINDS), ("latency_arrivals", arrivals.KINDS)):
-        assert SETTINGS[name].choices == tuple(choices)
+        assert SETTINGS[name].choices == list(choices)
 
 
 def test_a_declared_setting_reaches_the_lookup_without_code() -> None:
     setting = declarations.read("""
-argument_specs:
-  main:
-    options:
-      # Latency
-      warren_load_pause:
-        description: Pause between calls. Duration in milliseconds, 1 to 5000. Short name C(pause).
-        default: 10
+Latency:
+  pause:
+    {description: Pause between calls., type: duration, unit: milliseconds, minimum: 1, maximum: 5000, default: 10,
+     short: pause}
 """)["pause"]
     assert (setting.section, setting.short, setting.default, setting.parse("1.5s")) == ("Latency", "pause", 10, 1500)
     with pytest.raises(ValueError, match="from 1 millisecond to 5000 milliseconds"):
@@ -142,23 +135,31 @@ def test_a_flag(name: str) -> None:
         assert sentence.endswith(": use true or false.")
 
 
-@pytest.mark.parametrize("module", ["create", "hold", "probe", "fault", "judge"])
-def test_modules_have_the_defaults_of_the_settings(module: str) -> None:
-    """The exceptions are released, and the roles always pass these options."""
-    exceptions = {"scale", "image", "costs", "fault", "fault_seconds"}
-    options = documented_spec(f"ansible_collections.warren.load.plugins.action.{module}")
-    pairs = {}
-    for option, spec in options.items():
-        names = (
-            f"{module}_{option}",
-            option,
-            {"purge": "churn_purge", "seconds": module}.get(option, ""),
-        )
-        name = next((candidate for candidate in names if candidate in SETTINGS), "")
-        if name and "default" in spec and SETTINGS[name].default is not None:
-            pairs[name] = (spec["default"], SETTINGS[name].default)
-    assert pairs
-    assert {name for name, (ours, declared) in pairs.items() if ours not in (declared, [declared])} <= exceptions
+@pytest.mark.parametrize(
+    ("name", "option"), [(name, option) for name, setting in SETTINGS.items() for option in setting.plugin_options]
+)
+def test_a_plugin_documents_the_default_of_the_setting(name: str, option: str) -> None:
+    plugin, key = option.split(".")
+    source = Path(COLLECTION, "plugins", f"{plugin}.py").read_text(encoding="utf-8")
+    blocks = [yaml_load(block) for block in re.findall(r'(?s)(?<!EXAMPLES) = r"""(.*?)"""', source)]
+    (documented,) = [block["options"][key] for block in blocks if key in block.get("options", {})]
+    assert documented["default"] == SETTINGS[name].parse(SETTINGS[name].default)
+
+
+@pytest.mark.parametrize("module", ["create", "hold", "latency", "probe", "capacity", "fault", "judge"])
+def test_a_setting_lists_the_options_that_are_named_after_it(module: str) -> None:
+    """The exceptions are released with another default, and the roles always pass them."""
+    exceptions = {"judge.scale", "fault.seconds"}
+    listed = {option.partition("/")[2] for setting in SETTINGS.values() for option in setting.plugin_options}
+    source = importlib.import_module(f"ansible_collections.warren.load.plugins.modules.{module}").DOCUMENTATION
+    with_default = {name for name, setting in SETTINGS.items() if setting.default is not None}
+    named_after = {
+        f"{module}.{key}"
+        for key, option in yaml_load(source)["options"].items()
+        if "default" in option and {key, f"{module}_{key}"} & with_default
+    }
+    assert named_after
+    assert named_after <= listed | exceptions
 
 
 def test_a_list_with_an_unprintable_number_is_refused_like_any_other():
