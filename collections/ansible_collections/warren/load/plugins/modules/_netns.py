@@ -69,11 +69,12 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.node.netns import model, netns_hosts
 from ..module_utils.node.netns.model import HostChanges
 from ..module_utils.node.state import state_folder
+from ..module_utils.records import defaults
 
 ARGUMENTS: dict[str, dict[str, object]] = {
     "state": {"type": "str", "choices": ["present", "absent", "queried"], "default": "present"},
-    "name": {"type": "str", "default": "warren"},
-    "directory": {"type": "path", "default": "/var/lib/warren-load-netns"},
+    "name": {"type": "str", "default": defaults.NETNS_NAME},
+    "directory": {"type": "path", "default": defaults.NETNS_DIRECTORY},
     "owner": {"type": "str"},
     "range": {"type": "str", "default": "10.213.0.0/16"},
     "managers": {"type": "list", "elements": "str", "default": []},

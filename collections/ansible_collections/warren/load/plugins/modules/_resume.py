@@ -57,7 +57,7 @@ from ..module_utils.generator.engine.resuming import KilledInCleanup, finished_s
 from ..module_utils.generator.phases.create import Options
 from ..module_utils.node.state import lock as locks
 from ..module_utils.node.state import state_folder
-from ..module_utils.records import journal
+from ..module_utils.records import defaults, journal
 
 ENGINE_STOP_TIMEOUT = 15.0  # seconds to wait for a load generator to stop after its lease file is removed
 
@@ -78,7 +78,7 @@ def main() -> None:
             "steps": {"type": "list", "elements": "dict", "required": True},
             "services": {"type": "int", "required": True},
             "replicas": {"type": "int", "required": True},
-            "image": {"type": "str", "default": "registry.k8s.io/pause:3.9"},
+            "image": {"type": "str", "default": defaults.IMAGE},
             "kinds": {"type": "str", "default": "", "no_log": True},
         },
         supports_check_mode=True,

@@ -196,6 +196,7 @@ rpcs:
 
 from ..module_utils.generator.phases import await_containers
 from ..module_utils.generator.phases.runner import Arguments, run_phase
+from ..module_utils.records import defaults
 
 ARGUMENTS: Arguments = {
     "expected": {"type": "int"},
@@ -205,7 +206,7 @@ ARGUMENTS: Arguments = {
     "first": {"type": "int", "default": 1},
     "probes": {"type": "int", "default": 0},
     "probe_image": {"type": "str", "default": ""},
-    "clock_factor": {"type": "float", "default": 1.0},
+    "clock_factor": {"type": "float", "default": defaults.CLOCK_FACTOR},
     "_hollow_workers": {"type": "path"},
 }
 

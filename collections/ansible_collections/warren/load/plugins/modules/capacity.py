@@ -210,10 +210,11 @@ from ..module_utils.generator.capacity.search import DIMENSIONS
 from ..module_utils.generator.phases.runner import CALLS, Arguments, run_phase
 from ..module_utils.judge.limits import FAIL_AT
 from ..module_utils.judge.rows import SCALES
+from ..module_utils.records import defaults
 
 ARGUMENTS: Arguments = {
-    "dimension": {"type": "str", "choices": list(DIMENSIONS), "default": "services"},
-    "budget": {"type": "float", "default": 1800.0},
+    "dimension": {"type": "str", "choices": list(DIMENSIONS), "default": defaults.CAPACITY_DIMENSION},
+    "budget": {"type": "float", "default": defaults.CAPACITY_BUDGET},
     **{name: {"type": "int"} for name in ("start", "max_size", "max_containers", "predict")},
     "services": {"type": "int", "default": 50},
     "replicas": {"type": "int", "default": 3},
@@ -223,8 +224,8 @@ ARGUMENTS: Arguments = {
     "seconds": {"type": "float", "default": 20.0},
     "methods": CALLS["methods"],
     "objectives": {"type": "list", "elements": "dict", "required": True},
-    "scale": {"type": "str", "choices": list(SCALES), "default": "small"},
-    "fail_at": {"type": "str", "choices": list(FAIL_AT), "default": "missed"},
+    "scale": {"type": "str", "choices": list(SCALES), "default": defaults.SCALE},
+    "fail_at": {"type": "str", "choices": list(FAIL_AT), "default": defaults.FAIL_AT},
     "clock_factor": CALLS["clock_factor"],
     "hollow_workers": {"type": "path"},
     "hollow_command": {"type": "list", "elements": "str", "default": []},

@@ -153,14 +153,15 @@ rpcs:
 
 from ..module_utils.generator.phases import create
 from ..module_utils.generator.phases.runner import Arguments, run_phase
+from ..module_utils.records import defaults
 
 ARGUMENTS: Arguments = {
     "services": {"type": "int", "required": True},
     "replicas": {"type": "int", "required": True},
-    "image": {"type": "str", "default": "registry.k8s.io/pause:3.9"},
+    "image": {"type": "str", "default": defaults.IMAGE},
     "kinds": {"type": "str", "default": "", "no_log": True},
-    "concurrency": {"type": "int", "default": 1},
-    "rate": {"type": "float", "default": 0.0},
+    "concurrency": {"type": "int", "default": defaults.CREATE_CONCURRENCY},
+    "rate": {"type": "float", "default": defaults.CREATE_RATE},
     "first": {"type": "int", "default": 1},
     "service_deadline": {"type": "float", "default": 30.0},
     "linger": {"type": "float", "default": 0.0},

@@ -229,6 +229,7 @@ from ..module_utils.node.faults import fault_kinds, watchdog
 from ..module_utils.node.faults.kind import FaultError, FaultRequest
 from ..module_utils.node.processes import identity
 from ..module_utils.node.state import state_folder
+from ..module_utils.records import defaults
 
 ARGUMENTS: dict[str, dict[str, object]] = {
     "state": {"type": "str", "choices": ["armed", "renewed", "undone", "queried"], "default": "armed"},
@@ -239,19 +240,19 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "run_id": {"type": "str"},
     "seconds": {"type": "float", "default": 60},
     "lease": {"type": "float", "default": 25},
-    "together": {"type": "bool", "default": False},
+    "together": {"type": "bool", "default": defaults.FAULT_TOGETHER},
     "pid_file": {"type": "path"},
     "pid": {"type": "int", "default": 0},
     "addresses": {"type": "list", "elements": "str", "default": []},
     "interface": {"type": "str", "default": ""},
-    "loss": {"type": "float", "default": 0},
-    "offset": {"type": "float", "default": 0},
-    "memory": {"type": "int", "default": 0},
+    "loss": {"type": "float", "default": defaults.FAULT_LOSS},
+    "offset": {"type": "float", "default": defaults.FAULT_OFFSET},
+    "memory": {"type": "int", "default": defaults.FAULT_MEMORY},
     "path": {"type": "path", "default": ""},
-    "bytes_per_second": {"type": "int", "default": 0},
-    "iops": {"type": "int", "default": 0},
+    "bytes_per_second": {"type": "int", "default": defaults.FAULT_DISK_RATE},
+    "iops": {"type": "int", "default": defaults.FAULT_DISK_IOPS},
     "shares_kernel": {"type": "bool", "default": False},
-    "anyway": {"type": "bool", "default": False},
+    "anyway": {"type": "bool", "default": defaults.FAULT_ANYWAY},
     "_final": {"type": "bool", "default": False},
 }
 SHOWN = ("id", "kind", "run_id", "state", "began", "ended", "seconds", "undone_by", "outcome", "evidence")

@@ -114,13 +114,14 @@ held:
 
 from ..module_utils.generator.phases.faults import fault_target
 from ..module_utils.generator.phases.runner import Arguments, run_query
+from ..module_utils.records import defaults
 
 ARGUMENTS: Arguments = {
     "role": {"type": "str", "choices": list(fault_target.ROLES), "required": True},
     "kind": {"type": "str", "required": True},
-    "count": {"type": "int", "default": 1},
+    "count": {"type": "int", "default": defaults.FAULT_COUNT},
     "hit": {"type": "list", "elements": "str", "default": []},
-    "anyway": {"type": "bool", "default": False},
+    "anyway": {"type": "bool", "default": defaults.FAULT_ANYWAY},
     "beside": {"type": "path"},
     "after": {"type": "float", "default": 0.0},
     "_fixed": {"type": "list", "elements": "str", "default": []},

@@ -136,15 +136,16 @@ rpcs:
 
 from ..module_utils.generator.phases import hold
 from ..module_utils.generator.phases.runner import Arguments, run_phase
+from ..module_utils.records import defaults
 
 ARGUMENTS: Arguments = {
     "seconds": {"type": "float", "required": True},
     "replicas": {"type": "int", "required": True},
-    "image": {"type": "str", "default": "registry.k8s.io/pause:3.9"},
+    "image": {"type": "str", "default": defaults.IMAGE},
     "kinds": {"type": "str", "default": "", "no_log": True},
-    "churn": {"type": "float", "default": 0.0},
-    "churn_interval": {"type": "float", "default": 60.0},
-    "purge": {"type": "bool", "default": True},
+    "churn": {"type": "float", "default": defaults.CHURN},
+    "churn_interval": {"type": "float", "default": defaults.CHURN_INTERVAL},
+    "purge": {"type": "bool", "default": defaults.CHURN_PURGE},
     "interval": {"type": "float", "default": 5.0},
     "hollow_workers": {"type": "path"},
 }

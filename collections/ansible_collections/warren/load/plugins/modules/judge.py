@@ -221,6 +221,7 @@ from ..module_utils.judge.judging import judge
 from ..module_utils.judge.limits import FAIL_AT
 from ..module_utils.judge.merging import merge
 from ..module_utils.judge.rows import MARKS, SCALES, SCENARIOS, ObjectiveError, load_rows
+from ..module_utils.records import defaults
 
 try:
     import jmespath
@@ -240,7 +241,7 @@ def main() -> None:
             "scenario": {"type": "str", "choices": list(SCENARIOS), "default": "load"},
             "steps": {"type": "list", "elements": "dict", "default": []},
             "absent": {"type": "list", "elements": "str", "default": []},
-            "fail_at": {"type": "str", "choices": list(FAIL_AT), "default": "missed"},
+            "fail_at": {"type": "str", "choices": list(FAIL_AT), "default": defaults.FAIL_AT},
             "marks": {"type": "list", "elements": "str", "choices": list(MARKS), "default": []},
         },
         supports_check_mode=True,

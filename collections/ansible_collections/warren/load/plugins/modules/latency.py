@@ -187,12 +187,13 @@ rpcs:
 
 from ..module_utils.generator.phases import latency
 from ..module_utils.generator.phases.runner import CALLS, Arguments, run_phase
+from ..module_utils.records import defaults
 
 ARGUMENTS: Arguments = {
     **CALLS,
     "calls": {"type": "int", "default": 1000},
     "rate": {"type": "float", "default": 16.7},
-    "concurrency": {"type": "int", "default": 0},
+    "concurrency": {"type": "int", "default": defaults.LATENCY_CONCURRENCY},
     "probes": {"type": "int", "default": 0},
     "probe_image": {"type": "str", "default": ""},
     "generators": {"type": "list", "elements": "str", "default": []},

@@ -254,6 +254,7 @@ findings:
 
 from ..module_utils.generator.phases import preflight
 from ..module_utils.generator.phases.runner import Arguments, run_query
+from ..module_utils.records import defaults
 
 ARGUMENTS: Arguments = {
     "run_id": {"type": "str"},
@@ -274,7 +275,7 @@ ARGUMENTS: Arguments = {
     "outstanding": {"type": "int", "default": 1},
     "hold": {"type": "float", "default": 0.0},
     "hosts": {"type": "list", "elements": "dict", "default": []},
-    "allow_foreign": {"type": "bool", "default": False},
+    "allow_foreign": {"type": "bool", "default": defaults.ALLOW_FOREIGN},
     "leader_timeout": {"type": "float", "default": 15.0},
 }
 

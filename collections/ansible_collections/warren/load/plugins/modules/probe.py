@@ -159,10 +159,11 @@ rpcs:
 
 from ..module_utils.generator.phases.faults import probe
 from ..module_utils.generator.phases.runner import Arguments, run_phase
+from ..module_utils.records import defaults
 
 ARGUMENTS: Arguments = {
     "seconds": {"type": "float", "required": True},
-    "rate": {"type": "float", "default": 20.0},
+    "rate": {"type": "float", "default": defaults.PROBE_RATE},
     "timeout": {"type": "float", "default": 1.0},
     "least_outage": {"type": "float", "default": 0.2},
     "shares_host_with": {"type": "list", "elements": "str", "default": []},

@@ -152,11 +152,12 @@ rpcs:
 
 from ..module_utils.generator.phases.faults import recovery
 from ..module_utils.generator.phases.runner import Arguments, run_phase
+from ..module_utils.records import defaults
 
 ARGUMENTS: Arguments = {
     "beside": {"type": "path", "required": True},
     "interval": {"type": "float", "default": 1.0},
-    "clock_factor": {"type": "float", "default": 1.0},
+    "clock_factor": {"type": "float", "default": defaults.CLOCK_FACTOR},
     "steady": {"type": "bool", "default": False},
     "_restarts": {"type": "bool", "default": False},
 }

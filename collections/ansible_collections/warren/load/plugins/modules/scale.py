@@ -101,9 +101,10 @@ rpcs:
 
 from ..module_utils.generator.phases.rollouts import scale
 from ..module_utils.generator.phases.runner import Arguments, run_phase
+from ..module_utils.records import defaults
 
 ARGUMENTS: Arguments = {
-    "to": {"type": "str", "default": "double"},
+    "to": {"type": "str", "default": defaults.SCALE_TO},
     "interval": {"type": "float", "default": 0.1},
     "stop_timeout": {"type": "float", "default": 30.0},
 }

@@ -18,6 +18,7 @@ import typing as t
 from pathlib import Path
 
 from ..files import implies_tls, is_issued_certificate
+from ..records import defaults
 from ..text import untrusted
 from .errors import SecurityError, Unreachable, WarrenError
 
@@ -81,14 +82,14 @@ class Security:
     ``may_pin`` is also true, that leader's certificate is trusted on first use too.
     """
 
-    mode: str = "auto"
+    mode: str = defaults.TLS
     ca_file: str | None = None
-    server_name: str = "localhost"
+    server_name: str = defaults.TLS_NAME
     client_cert_file: str | None = None
     client_key_file: str | None = None
     pin_file: str | None = None
     first_use: bool = True
-    unlisted: bool = False
+    unlisted: bool = defaults.FOLLOW_UNLISTED
     may_pin: bool = False
 
 
@@ -102,7 +103,7 @@ class Resolved:
 
     tls: bool
     how: str
-    server_name: str = "localhost"
+    server_name: str = defaults.TLS_NAME
     root_pem: bytes | None = None
     client_pem: tuple[bytes, bytes] | None = None  # the client's private key and certificate, in PEM format
     pin: str | None = None

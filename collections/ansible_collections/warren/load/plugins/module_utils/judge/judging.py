@@ -63,6 +63,7 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Mapping
 
+from ..records import defaults
 from ..text.units import quantity, truncate_list
 from . import per_step
 from .conclusion import conclude
@@ -97,7 +98,7 @@ def judge(
     *,
     scale: str,
     scenario: str = "load",
-    fail_at: str = "missed",
+    fail_at: str = defaults.FAIL_AT,
     marks: t.Sequence[str] = (),
     steps: t.Sequence[Mapping[str, object]] = (),
 ) -> JudgedRun:

@@ -18,6 +18,7 @@ API = f"{UTILS}/api"
 SHARED_MODULES = (
     "files.py",
     "node/system/addresses.py",
+    "records/defaults.py",
     "records/hollow_log.py",
     "records/run_names.py",
     "text/masking.py",

@@ -10,6 +10,7 @@ import dataclasses
 import typing as t
 
 from ...judge.rows import ObjectiveError, ValidObjective, load_rows
+from ...records import defaults
 from ..polling.observing import check_positive, check_run_id
 from ..timing.methods import DEFAULT, parse_mix
 from ..workload import workload
@@ -34,8 +35,8 @@ class Options:
     run_id: str
     image: str
     objectives: list[dict[str, t.Any]]
-    dimension: str = "services"
-    budget: float = 1800.0
+    dimension: str = defaults.CAPACITY_DIMENSION
+    budget: float = defaults.CAPACITY_BUDGET
     start: int | None = None
     max_size: int | None = None
     max_containers: int | None = None
@@ -46,9 +47,9 @@ class Options:
     rate: float = 50.0
     seconds: float = 20.0
     methods: list[str] = dataclasses.field(default_factory=lambda: [DEFAULT])
-    scale: str = "small"
-    fail_at: str = "missed"
-    clock_factor: float = 1.0
+    scale: str = defaults.SCALE
+    fail_at: str = defaults.FAIL_AT
+    clock_factor: float = defaults.CLOCK_FACTOR
     hollow_workers: str | None = None
     hollow_command: list[str] = dataclasses.field(default_factory=list)
     processes: list[dict[str, t.Any]] = dataclasses.field(default_factory=list)

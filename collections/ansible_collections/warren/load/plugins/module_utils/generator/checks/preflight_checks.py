@@ -18,6 +18,7 @@ from ...api.hollow_nodes import is_numbered
 from ...api.images import image_name_error
 from ...api.timers import HEARTBEAT
 from ...node.symptoms import NO_CONNECTION, NO_WORKERS, WRONG_REPLY, Symptom, symptom
+from ...records import defaults
 from ...records.host_report import worker_nodes
 from ...text.host_trouble import by_reason
 from ...text.units import clock, pluralize, truncate_list
@@ -58,7 +59,7 @@ class Requirements:
     container_memory: float = 0.0
     outstanding: int = 1
     hold: float = 0.0
-    allow_foreign: bool = False
+    allow_foreign: bool = defaults.ALLOW_FOREIGN
     hosts: list[HostReport] = dataclasses.field(default_factory=list)
     # The containers of global services on each of the ``workers``. ``containers`` includes them.
     per_node: int = dataclasses.field(default=0, kw_only=True)

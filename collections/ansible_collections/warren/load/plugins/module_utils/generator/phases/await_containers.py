@@ -14,7 +14,7 @@ import typing as t
 from collections import Counter, defaultdict
 
 from ...api.errors import WarrenError
-from ...records import journal
+from ...records import defaults, journal
 from ...records.container_ids import service_histories
 from ...records.figures import Figure, Spread
 from ...records.run_names import index_of, run_id_of
@@ -92,7 +92,7 @@ class Options:
     first: int = 1
     probes: int = 0
     probe_image: str = ""
-    clock_factor: float = 1.0
+    clock_factor: float = defaults.CLOCK_FACTOR
     check_mode: bool = False
     _hollow_workers: str | None = None
 

@@ -14,6 +14,7 @@ import typing as t
 from collections import Counter
 
 from ...api.errors import text_of
+from ...records import defaults
 from ...records.figures import Figure, Spread
 from ...stats.summaries import rate_number, summary
 from ..engine.arrivals import schedule
@@ -49,8 +50,8 @@ class Options:
     services: int
     replicas: int
     image: str
-    concurrency: int = 1
-    rate: float = 0.0
+    concurrency: int = defaults.CREATE_CONCURRENCY
+    rate: float = defaults.CREATE_RATE
     first: int = 1
     service_deadline: float = DRAIN
     kinds: str = ""

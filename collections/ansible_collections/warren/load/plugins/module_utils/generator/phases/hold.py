@@ -18,6 +18,7 @@ import time
 import typing as t
 
 from ...api.errors import WarrenError
+from ...records import defaults
 from ...records.run_names import index_of, run_id_of
 from ...stats.summaries import number, summary
 from ..checks.placement import Sizes, size_of
@@ -59,9 +60,9 @@ class Options:
     seconds: float
     replicas: int
     image: str
-    churn: float = 0.0
-    churn_interval: float = 60.0
-    purge: bool = True
+    churn: float = defaults.CHURN
+    churn_interval: float = defaults.CHURN_INTERVAL
+    purge: bool = defaults.CHURN_PURGE
     interval: float = 5.0
     hollow_workers: str | None = None
     kinds: str = ""

@@ -11,6 +11,7 @@ import dataclasses
 import time
 import typing as t
 
+from ...records import defaults
 from ..checks.reply_checks import ReplyChecks
 from ..engine.answers import answers
 from ..engine.arrivals import schedule, schedule_duration
@@ -65,7 +66,7 @@ class Options(CallOptions):
 
     calls: int = 1000
     rate: float = 16.7
-    concurrency: int = 0
+    concurrency: int = defaults.LATENCY_CONCURRENCY
     probes: int = 0
     probe_image: str = ""
     # The names of the load generator hosts that share the calls.

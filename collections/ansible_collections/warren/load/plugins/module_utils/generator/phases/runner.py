@@ -33,7 +33,7 @@ from ...api.http2 import HPACK_IMPORT_ERROR
 from ...api.schema import PROTOBUF_IMPORT_ERROR
 from ...node import symptoms
 from ...node.state import state_folder
-from ...records import journal
+from ...records import defaults, journal
 from ...text import masking, untrusted
 from ..claims.claims import renewing
 from ..engine.arrivals import KINDS
@@ -66,14 +66,14 @@ CONNECTION: Arguments = {
             "raft_address": {"type": "str"},
         },
     },
-    "dialect": {"type": "str", "choices": ["auto", "tasks", "containers"], "default": "auto"},
-    "tls": {"type": "str", "choices": list(MODES), "default": "auto"},
+    "dialect": {"type": "str", "choices": ["auto", "tasks", "containers"], "default": defaults.DIALECT},
+    "tls": {"type": "str", "choices": list(MODES), "default": defaults.TLS},
     "ca_file": {"type": "path"},
-    "tls_name": {"type": "str", "default": "localhost"},
+    "tls_name": {"type": "str", "default": defaults.TLS_NAME},
     "client_cert_file": {"type": "path"},
     "client_key_file": {"type": "path"},
     "pin_file": {"type": "path"},
-    "follow_unlisted": {"type": "bool", "default": False},
+    "follow_unlisted": {"type": "bool", "default": defaults.FOLLOW_UNLISTED},
 }
 RUN: Arguments = {
     "run_id": {"type": "str", "required": True},
@@ -86,13 +86,13 @@ RUN: Arguments = {
 }
 CALLS: Arguments = {
     "methods": {"type": "list", "elements": "str", "default": [DEFAULT]},
-    "arrivals": {"type": "str", "choices": list(KINDS), "default": "poisson"},
+    "arrivals": {"type": "str", "choices": list(KINDS), "default": defaults.LATENCY_ARRIVALS},
     "seed": {"type": "int"},
     "window": {"type": "float", "default": 60.0},
-    "clock_factor": {"type": "float", "default": 1.0},
+    "clock_factor": {"type": "float", "default": defaults.CLOCK_FACTOR},
     "calibration": {"type": "float", "default": 0.0},
     "warm_up": {"type": "float", "default": 0.0},
-    "give_up": {"type": "bool", "default": True},
+    "give_up": {"type": "bool", "default": defaults.GIVE_UP},
     "outstanding": {"type": "int", "default": 1000},
     "timeout": {"type": "float", "default": 10.0},
     "manager": {"type": "str"},

@@ -21,6 +21,7 @@ from ...api import call_times
 from ...api.cluster import ENQUEUE_SLACK, ENQUEUE_TIMEOUT
 from ...api.errors import TIMEOUT, WarrenError, having, is_transient, text_of
 from ...api.timers import periods
+from ...records import defaults
 from ...records.run_names import run_id_of, seed_of
 from ...stats import stalls as server_stalls
 from ...stats.summaries import latency_summary, number, summary
@@ -86,13 +87,13 @@ class CallOptions:
 
     run_id: str
     methods: list[str] = dataclasses.field(default_factory=lambda: [DEFAULT])
-    arrivals: str = "poisson"
+    arrivals: str = defaults.LATENCY_ARRIVALS
     seed: int | None = None
     window: float = 60.0
-    clock_factor: float = 1.0
+    clock_factor: float = defaults.CLOCK_FACTOR
     calibration: float = 0.0
     warm_up: float = 0.0
-    give_up: bool = True
+    give_up: bool = defaults.GIVE_UP
     outstanding: int = 1000
     timeout: float = 10.0
     manager: str | None = None

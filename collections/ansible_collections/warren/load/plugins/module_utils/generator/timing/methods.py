@@ -17,6 +17,7 @@ import random
 import typing as t
 
 from ...api.schema import message
+from ...records import defaults
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -34,7 +35,7 @@ READS = (
 )
 WRITES = ("DeleteSecret", "UpdateService")
 METHODS = (*READS, *WRITES)
-DEFAULT = "ListServices"
+DEFAULT = defaults.LATENCY_METHODS
 
 Mix = dict[str, int]
 """The relative weight of each method among the calls."""

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ...records import defaults
 from ..processes import supervision
 from ..processes.targets import Target
 from ..state import state_folder
@@ -17,7 +18,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "dir": {"type": "path", "required": True},
     "run_id": {"type": "str"},
     "processes": {"type": "list", "elements": "dict", "default": []},
-    "cpu_seconds": {"type": "float", "default": 30},
+    "cpu_seconds": {"type": "float", "default": defaults.PROFILE_SECONDS},
     "interval": {"type": "float", "default": 0},
     "seconds": {"type": "float", "default": 3600},
     "fetch_to": {"type": "path"},

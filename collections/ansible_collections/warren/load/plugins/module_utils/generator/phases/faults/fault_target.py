@@ -17,6 +17,7 @@ from ....api.dialect import Dialect
 from ....api.known_defects import MANAGER_JOIN, MANAGER_RESTART, Defect, assuming
 from ....node.faults.fault_kinds import ADD_WORKERS, ANYWAY, FATAL, UNRESPONSIVE_KINDS
 from ....node.state.state_folder import is_disk_full
+from ....records import defaults
 from ....text.units import all_of
 from ...engine.fault_marks import load_began
 from .. import cluster_info
@@ -60,9 +61,9 @@ class Options:
 
     role: str
     kind: str
-    count: int = 1
+    count: int = defaults.FAULT_COUNT
     hit: list[str] = dataclasses.field(default_factory=list)
-    anyway: bool = False
+    anyway: bool = defaults.FAULT_ANYWAY
     beside: str | None = None
     after: float = 0.0
     _fixed: list[str] = dataclasses.field(default_factory=list)

@@ -26,6 +26,7 @@ from ....api import asyncio_compat
 from ....api.client import decode_reply
 from ....api.errors import DeadlineExceeded, Unreachable, WarrenError
 from ....api.lean_client import LeanClient
+from ....records import defaults
 from ....stats.outages import outages, resolution, terms, timing_uncertainty
 from ....stats.summaries import number, summary
 from ....text.units import pluralize
@@ -72,7 +73,7 @@ class Options:
 
     run_id: str
     seconds: float
-    rate: float = 20.0
+    rate: float = defaults.PROBE_RATE
     timeout: float = 1.0
     least_outage: float = 0.2
     shares_host_with: list[str] = dataclasses.field(default_factory=list)

@@ -23,7 +23,7 @@ from pathlib import Path
 
 from ....api.errors import WarrenError, is_transient
 from ....api.timers import HEARTBEAT, NODE_DOWN_AFTER, RECONCILER_TICK, SCHEDULER_TICK
-from ....records import journal
+from ....records import defaults, journal
 from ....records.run_names import run_id_of
 from ...checks.events import BACK
 from ...checks.events import HIT as HIT_EVENT
@@ -112,7 +112,7 @@ class Options:
     run_id: str
     beside: str
     interval: float = 1.0
-    clock_factor: float = 1.0
+    clock_factor: float = defaults.CLOCK_FACTOR
     steady: bool = False
     _restarts: bool = False
 

@@ -10,7 +10,7 @@ import typing as t
 
 from ....api.rollout_rpcs import SCALE
 from ....api.schema import message
-from ....records import journal
+from ....records import defaults, journal
 from ...polling.observing import check_positive, check_run_id
 from ...workload import GLOBAL
 from .convergence import RolloutTarget
@@ -39,7 +39,7 @@ class Options:
     """The options of the ``scale`` module."""
 
     run_id: str
-    to: str = DOUBLE
+    to: str = defaults.SCALE_TO
     interval: float = 0.1
     stop_timeout: float = 30.0
 
