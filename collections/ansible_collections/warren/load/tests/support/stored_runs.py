@@ -63,7 +63,9 @@ def run(number: int, p50: float = 2.0, version: str = "v1.6.0", **fields: t.Any)
 
 def objective(document: dict[str, t.Any], name: str, value: float, unit: str, **fields: str) -> dict[str, t.Any]:
     """The document, with the judgement of a user's own objective."""
-    entry = {"id": name, "label": name, "value": value, "unit": unit, "direction": "below", **fields}
+    entry = {"id": name, "label": name, "sentence": name, "source": name, "statistic": "", "direction": "below"}
+    entry |= {"inclusive": False, "value": value, "unit": unit, "low": None, "high": None, "n": None, "level": "target"}
+    entry |= {"verdict": "pass", "limit": None, "limits": {}, "marks": [], "note": "", "advice": [], **fields}
     document["judgement"]["objectives"].append(entry)
     return document
 

@@ -12,6 +12,8 @@ import sys
 import types
 import typing as t
 
+from ..text.secret_values import REMOVED
+
 _UNIONS = (t.Union, getattr(types, "UnionType", t.Union))
 _NUMBERS = (int, float)
 
@@ -77,7 +79,7 @@ class Leaf(Shape):
 
     def load(self, value: object) -> object:
         if self.choices:
-            if value not in self.choices:
+            if value not in self.choices and REMOVED not in str(value):  # a secret can equal a word of ours
                 raise Damaged("has an unknown value")
             return value
         if self.kind not in _NUMBERS:
@@ -125,6 +127,8 @@ class Each(Shape):
     def load(self, value: object) -> object:
         if not isinstance(value, dict):
             raise Damaged("is not an object")
+        if isinstance(self.of, Leaf) and self.of.kind in _NUMBERS:  # masked if the name looks like that of a secret
+            value = {key: entry for key, entry in value.items() if entry != REMOVED}
         return {key: self.of.load_child(key, entry) for key, entry in value.items()}
 
     def empty(self) -> object:
@@ -145,6 +149,10 @@ class Fields(Shape):
     def _required(self) -> list[str]:
         return [key for key, shape in self.of.items() if shape.required]
 
+    @functools.cached_property
+    def _is_typed_dict(self) -> bool:
+        return not dataclasses.is_dataclass(self.kind)
+
     def load(self, value: object) -> object:
         if "value" in self.of and isinstance(value, _NUMBERS) and not self._required:
             value = {"value": value}  # a Figure without an interval
@@ -162,6 +170,8 @@ class Fields(Shape):
                 child = shape.load_child(key, stored)
                 if isinstance(child, (dict, list)) and not isinstance(stored, _NUMBERS):  # numbers keep their form
                     loaded[key] = child
+                elif stored is None and not shape.nullable and self._is_typed_dict:
+                    del loaded[key]  # only a Record can read null as an empty value
         return loaded
 
     def empty(self) -> object:

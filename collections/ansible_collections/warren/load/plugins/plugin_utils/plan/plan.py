@@ -21,7 +21,7 @@ from ..phases import phase_of, timing
 from ..phases.base import NOTE, PlanRemark, Span
 from ..phases.step import ObjectiveRow, RunOptions, StepOptions
 from ..phases.timing import span_text
-from ..results.model import Owed
+from ..results.model import PlanData, SampleCount
 from ..settings.follow_up import follow_up
 from .schedule import Schedule
 from .short_plan import PlanFact
@@ -31,32 +31,6 @@ HEAVY_NODE = 1000
 # Extra seconds (low and high estimate) that multiple generators need to synchronise and to deliver their samples.
 COORDINATION_SECONDS = (5.0, 15.0)
 SHARP_P99 = 3000
-
-
-class SampleCount(t.TypedDict):
-    """The expected and the required number of samples for an objective that limits a percentile."""
-
-    id: str
-    label: str
-    statistic: str
-    of: str
-    n: int
-    needed: int
-    exact: bool
-    enough: bool
-
-
-class PlanData(t.TypedDict):
-    """The run's plan, in the form that is stored in results.json."""
-
-    services: int
-    replicas: int
-    containers: int
-    seconds: dict[str, list[float]]
-    samples: list[SampleCount]
-    notes: list[str]
-    facts: t.NotRequired[list[dict[str, str]]]
-    owed: t.NotRequired[list[Owed]]
 
 
 class Profiling(t.TypedDict, total=False):

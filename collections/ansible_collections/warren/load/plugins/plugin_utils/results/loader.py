@@ -9,17 +9,18 @@ import datetime
 import re
 from pathlib import Path
 
+from ...module_utils.records.shapes import Damaged
 from ...module_utils.text import untrusted
 from .migration import migrate
 from .model import Results
 from .plain_data import plain
-from .results_error import ResultsError
+from .results_error import ResultsError, damaged
 
 SCHEMA = 1
 
 
 def load(path: Path, *, masked: bool = True) -> Results:
-    """Load a results.json in today's shape. Raises ResultsError if it is unreadable, incomplete or has another schema.
+    """Load a results.json in today's shape. Raises ResultsError if it is unreadable, damaged or has another schema.
 
     Secrets are masked, because an older version or a manual edit may have left some in the file.
     ``masked=False`` skips this slow step. The caller must then mask and sanitize any text that it displays.
@@ -45,7 +46,10 @@ def load(path: Path, *, masked: bool = True) -> Results:
     missing = [name for name, section_type in section_types.items() if not isinstance(document.get(name), section_type)]
     if missing or not isinstance(document["judgement"].get("objectives"), list):
         raise ResultsError(f"{path} lacks {', '.join(missing or ['objectives'])}", "name a complete results.json")
-    return migrate(document)
+    try:
+        return migrate(document)
+    except Damaged as damage:
+        raise damaged(path, damage) from damage
 
 
 def parse_timestamp(value: object) -> datetime.datetime | None:

@@ -18,7 +18,7 @@ from ...module_utils.api.errors import is_stored_timeout
 from ...module_utils.judge import row_defaults
 from ...module_utils.node.sampler import error_kinds as kinds
 from ...module_utils.node.sampler.start_errors import StartErrors
-from ...module_utils.records.measurement import list_at, rows_at, text_at, tree_at
+from ...module_utils.records.shapes import load
 from ..display.wording import advice_and_command
 from .model import Results
 
@@ -68,21 +68,37 @@ _ROUTINE = (
 
 
 def migrate(document: Row) -> Results:
-    """Migrate a parsed results.json in place, and return it."""
+    """Migrate a parsed results.json in place, and return it as records. Raises Damaged."""
     _add_empty_sections(document)
     _add(document["run"], method=1)  # the numbering began with the second method
     _migrate_judgement(document["judgement"])
-    for finding in rows_at(document, "findings"):
+    for finding in _rows(document["findings"]):
         _migrate_finding(finding)
-    for history in tree_at(document, "histories").values():
-        _migrate_history(tree_at(history))
+    for history in _object(document.get("histories")).values():
+        _migrate_history(_object(history))
+    _migrate_measurements(document["measurements"])
+    return load(Results, document)
+
+
+def _object(value: object) -> Row:
+    return value if isinstance(value, dict) else {}
+
+
+def _rows(value: object) -> list[Row]:
+    return [row for row in value if isinstance(row, dict)] if isinstance(value, list) else []
+
+
+def _text(value: object) -> str:
+    return value if isinstance(value, str) else ""
+
+
+def _migrate_measurements(measurements: Row) -> None:
     for table in ("managers", "workers", "others"):
-        for process in rows_at(document, f"measurements.resources.{table}"):
-            _migrate_log(tree_at(process, "log"))
-    for size in rows_at(document, "measurements.capacity.sizes"):
-        for failure in rows_at(size, "failures"):
+        for process in _rows(_object(measurements.get("resources")).get(table)):
+            _migrate_log(_object(process.get("log")))
+    for size in _rows(_object(measurements.get("capacity")).get("sizes")):
+        for failure in _rows(size.get("failures")):
             _migrate_capacity_failure(failure)
-    return t.cast(Results, document)
 
 
 def _add_empty_sections(document: Row) -> None:
@@ -101,13 +117,13 @@ def _add(row: Row, **values: object) -> None:
 
 
 def _migrate_judgement(judgement: Row) -> None:
-    _add(judgement, reason=text_at(judgement, "summary").split(": ", 1)[-1])
-    for objective in rows_at(judgement, "objectives"):
+    _add(judgement, reason=_text(judgement.get("summary")).split(": ", 1)[-1])
+    for objective in _rows(judgement.get("objectives")):
         if "family" not in objective:
-            name = text_at(objective, "id")
+            name = _text(objective.get("id"))
             _add(objective, family=row_defaults.family(name), folded=bool(re.match(_ROUTINE, name)))
         if "basis" not in objective:
-            _add(objective, basis=_basis(text_at(objective, "shown")))
+            _add(objective, basis=_basis(_text(objective.get("shown"))))
 
 
 def _basis(shown: str) -> dict[str, str]:
@@ -119,9 +135,9 @@ def _basis(shown: str) -> dict[str, str]:
 
 def _migrate_finding(finding: Row) -> None:
     if "families" not in finding:
-        name = text_at(finding, "id")
+        name = _text(finding.get("id"))
         role = next(iter(_matching(_ROLES, name)), "")
-        advice, command = advice_and_command(text_at(finding, "because"))
+        advice, command = advice_and_command(_text(finding.get("because")))
         _add(
             finding,
             families=name.split("-")[1].split("+") if name.startswith("cause-") else _matching(_FAMILIES, name),
@@ -132,7 +148,7 @@ def _migrate_finding(finding: Row) -> None:
             command=command,
         )
     if "offer" not in finding:
-        finding |= _offer(text_at(finding, "command"))
+        finding |= _offer(_text(finding.get("command")))
 
 
 def _matching(prefixes: dict[str, str], name: str) -> list[str]:
@@ -156,24 +172,24 @@ def _offer(command: str) -> Row:
 
 
 def _migrate_history(history: Row) -> None:
-    entries = rows_at(history, "entries")
+    entries = _rows(history.get("entries"))
     if entries[1:] and not any("gap" in entry for entry in entries):  # the omitted entries are those after the first
         _add(entries[1], gap=history.get("omitted"))
     for entry in entries:
-        differences = list_at(entry, "differences")
         # Up to release 0.9, a wrong name was followed by the fields of the service that has this name.
-        if differences and list_at(differences[0])[:1] == ["name"]:
-            entry["differences"] = differences[:1]
+        match entry.get("differences"):
+            case [["name", *_values] as wrong_name, *_others]:
+                entry["differences"] = [wrong_name]
 
 
 def _migrate_log(log: Row) -> None:
     """Before errors were grouped, only the first one said of which kind they are."""
-    first = text_at(log, "first_error")
+    first = _text(log.get("first_error"))
     if "error_groups" not in log and StartErrors().add(first.encode(errors="replace")):
         log["error_groups"] = [{"kind": kinds.FAILED_START, "count": log.get("error"), "first": first}]
 
 
 def _migrate_capacity_failure(failure: Row) -> None:
     if failure.get("cause") == "creates":
-        error = text_at(failure, "evidence").partition(" creates failed: ")[2]
+        error = _text(failure.get("evidence")).partition(" creates failed: ")[2]
         failure.setdefault("timed_out", is_stored_timeout(error))

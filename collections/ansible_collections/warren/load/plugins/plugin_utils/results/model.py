@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The types of results.json and of the records that it is made from.
+"""The types of results.json and of the records that it is made from. docs/results.schema.json is generated from them.
 
-docs/results.schema.json describes the same document. A key is optional if some runs or older releases lack it.
+A key is optional if some runs or older releases lack it, or if a user of the ``report`` module may leave it out.
 """
 
 from __future__ import annotations
@@ -12,6 +12,11 @@ import typing as t
 
 from ...module_utils.api.known_defects import DefectState
 from ...module_utils.judge.model import Conclusion, Judgement
+from ...module_utils.records.figures import Figure, Megabytes
+from ...module_utils.records.measurements import tree
+from ...module_utils.records.measurements.services import CleanupResult
+from ...module_utils.records.shapes import Doc
+from .history_entries import ExampleHistory as ExampleHistory  # noqa: PLC0414
 
 Measurements = dict[str, object]
 """A tree of measurements, whose keys depend on the phases. Read it with the functions in measurement.py."""
@@ -49,62 +54,106 @@ class PhaseRow(t.TypedDict):
     status: t.Literal["ok", "failed", "skipped"]
     duration: t.NotRequired[float | None]
     error: t.NotRequired[str | None]
-    family: t.NotRequired[str]  # for a failed phase, the family of the objectives that it misses
-    retries: t.NotRequired[dict[str, int]]
-    skipped_for: t.NotRequired[str]  # the step that gave up on the containers that this one needs
+    family: t.NotRequired[t.Annotated[str, Doc("Of a failed phase: the family of the objectives that it misses.")]]
+    retries: t.NotRequired[t.Annotated[dict[str, int], Doc("The number of retried calls, by error message.")]]
+    skipped_for: t.NotRequired[
+        t.Annotated[str, Doc("Of a skipped step: the step that gave up on the containers that it needs.")]
+    ]
 
 
 class RunCommand(t.TypedDict):
-    """The command-line arguments needed to reproduce the run."""
+    """The arguments of ansible-playbook. Absent in older results and in those of a killed run."""
 
     playbooks: list[str]
     inventory: list[str]
-    settings: dict[str, object]
-    options: t.NotRequired[list[str]]
-    variables: t.NotRequired[dict[str, object]]
-    folder: t.NotRequired[str]
-    root: t.NotRequired[bool]
-    state_home: t.NotRequired[str]
+    settings: t.Annotated[dict[str, object], Doc("The extra variables that are settings, without secrets.")]
+    options: t.NotRequired[t.Annotated[list[str], Doc("The options for logging in, such as --user.")]]
+    variables: t.NotRequired[
+        t.Annotated[
+            dict[str, object],
+            Doc("Ansible's own extra variables, without secrets. A key @FILE stands for a file of variables."),
+        ]
+    ]
+    folder: t.NotRequired[t.Annotated[str, Doc("The folder in which the command ran.")]]
+    root: t.NotRequired[t.Annotated[bool, Doc("Whether root ran it.")]]
+    state_home: t.NotRequired[t.Annotated[str, Doc("The XDG_STATE_HOME that root got through sudo.")]]
 
 
-class RunInfo(t.TypedDict):
+class RunDescription(t.TypedDict, total=False):
+    """What is run."""
+
+    id: t.Required[str]
+    cluster: str
+    scenario: t.Annotated[
+        str, Doc("The name of the scenario, such as load, api-throughput or leader-loss, or that of a user's scenario.")
+    ]
+    scale: str
+    services: int
+    replicas: int
+    containers: int
+    per_node: t.Annotated[
+        int,
+        Doc("The number of global services, each of which has one container on each node. Absent if there are none."),
+    ]
+    image: str
+    dialect: str
+    fail_at: str
+    seed: int | None
+    keep: bool
+    fixed: t.Annotated[list[str], Doc("The known defects that fail the run if it sees them.")]
+    profiling: t.Annotated[bool, Doc("Whether profiling was enabled. Profiling can slow down the measured processes.")]
+    incomplete: t.Annotated[str, Doc("For a killed run, a phrase that says in which phase it was killed.")]
+    method: t.Annotated[int, Doc("The version of the measuring method. Results without this key used method 1.")]
+    settings: t.Annotated[
+        dict[str, object],
+        Doc(
+            "The parsed value of each setting that differs from its default, by its name without the prefix. "
+            "NAME@HOST is a setting from the host variables of a manager or worker. Secrets are omitted. "
+            "Absent in older results."
+        ),
+    ]
+    digests: t.Annotated[
+        dict[str, str],
+        Doc(
+            "The SHA-256 of the services_file, scenario_file and objectives_file that the run used, as they were "
+            "when it began. The digest of a scenario also covers its task files. Absent in older results."
+        ),
+    ]
+    explicit_defaults: t.Annotated[
+        list[str],
+        Doc(
+            "The settings that were given their default value, and so are not in settings. "
+            "Absent if there are none, and in older results."
+        ),
+    ]
+    groups: t.Annotated[
+        dict[str, list[str]],
+        Doc("The inventory's hosts in the groups managers, workers and hollow_workers. Absent in older results."),
+    ]
+    command: RunCommand
+
+
+class RunInfo(RunDescription):
     """What was run, and when."""
 
-    id: str
-    started: str | None  # a timestamp in ISO 8601
+    started: t.Annotated[str | None, Doc("ISO 8601 with offset")]
     finished: str | None
-    duration: float | None
-    marks: list[str]  # caveats of the run: any of "simulator", "hollow" and "shared-host"
+    duration: t.Annotated[float | None, Doc("seconds")]
+    marks: list[str]
     phases: list[PhaseRow]
-    cluster: t.NotRequired[str]
-    scenario: t.NotRequired[str]
-    scale: t.NotRequired[str]
-    services: t.NotRequired[int]
-    replicas: t.NotRequired[int]
-    containers: t.NotRequired[int]
-    per_node: t.NotRequired[int]  # the number of global services, if there are any
-    image: t.NotRequired[str]
-    dialect: t.NotRequired[str]
-    fail_at: t.NotRequired[str]
-    fixed: t.NotRequired[list[str]]  # the known defects that fail the run if it sees them
-    profiling: t.NotRequired[bool]
-    incomplete: t.NotRequired[str]  # the point at which the run was killed, if it was
-    method: int  # the version of the measuring method
-    settings: t.NotRequired[dict[str, object]]
-    digests: t.NotRequired[dict[str, str]]
-    explicit_defaults: t.NotRequired[list[str]]
-    groups: t.NotRequired[dict[str, list[str]]]
-    command: t.NotRequired[RunCommand]
 
 
-class TestedProgram(t.TypedDict):
+class TestedProgram(t.TypedDict, total=False):
     """The Warren binary, or the simulator."""
 
     name: str
-    sha256: str | None
-    version: str | None
+    path: str | None
+    sha256: t.Annotated[str | None, Doc("The SHA-256 of the program's file, as 64 hexadecimal digits.")]
+    version: t.Annotated[str | None, Doc("The version that the program reports, or null if it reports none.")]
     simulator: bool
-    path: t.NotRequired[str | None]
+    replaced: t.Annotated[bool, Doc("Whether its file was replaced after it had started.")]
+    builds: t.Annotated[list[str], Doc("The first 12 digits of each SHA-256 that a manager or a real worker ran.")]
+    unchecked_nodes: t.Annotated[int, Doc("The number of managers and real workers whose program could not be read.")]
 
 
 class RunHost(t.TypedDict, total=False):
@@ -117,12 +166,20 @@ class RunHost(t.TypedDict, total=False):
     arch: str | None
     cpu_model: str | None
     cores: float | None
-    memory: float | None
-    memory_available: float | None
-    disk_free: float | None
+    memory: Megabytes
+    memory_available: Megabytes
+    disk_free: Megabytes
     open_files_limit: float | None
-    clock_offset: MeasuredValue | None
+    clock_offset: Figure | None
     shared_with: list[str]
+    _machine_cores: int | None
+    _missing_controllers: list[str]
+
+
+class TestedManager(t.TypedDict, total=False):
+    """A manager before the load. It has the keys that the module cluster_info documents."""
+
+    name: str
 
 
 class Controller(t.TypedDict):
@@ -130,126 +187,26 @@ class Controller(t.TypedDict):
 
     ansible_core: str
     python: str
-    collection: str
+    collection: t.Annotated[str, Doc("version of warren.load")]
     host: t.NotRequired[str | None]
     system: t.NotRequired[str | None]
     cpus: t.NotRequired[int | None]
 
 
-class Environment(t.TypedDict):
-    """What was tested, and where."""
+class Environment(t.TypedDict, total=False):
+    """The tested program and its hosts."""
 
-    controller: Controller
     program: TestedProgram | None
     hosts: list[RunHost]
-    generator: t.NotRequired[str | None]
-    generators: t.NotRequired[list[str]]
-
-
-class TimelineInterval(t.TypedDict):
-    """An event on the run's timeline. Times are in seconds since the start of the timeline."""
-
-    kind: str  # fault, outage, leader, node, phase or replicas
-    what: str
-    target: str | None
-    start: float
-    end: float | None
-    uncertainty: t.NotRequired[float | None]
-
-
-class Timeline(t.TypedDict):
-    zero: float  # the start of the timeline, as Unix time on the generator's clock
-    intervals: list[TimelineInterval]
-
-
-class AnatomyRow(t.TypedDict):
-    """The duration in seconds of one stage of a container's startup."""
-
-    step: str
-    low: float | None
-    high: float | None
-    timer: float | None  # the period of the timer that the stage waits for
-
-
-class DefectRow(t.TypedDict):
-    """What a run saw of a known defect, in ``measurements.defects``. It showed in ``count`` of ``of`` chances."""
-
-    state: DefectState
-    count: t.NotRequired[int]
-    of: t.NotRequired[int]
-    doubtful: t.NotRequired[bool]  # its symptom showed, but a crash or failed heartbeats may explain that
-    note: str
-
-
-class FindingRow(t.TypedDict):
-    id: str
-    severity: str  # problem, warning or note
-    sentence: str
-    because: str
-    # The class Finding explains these keys.
-    families: t.NotRequired[list[str]]
-    explains: t.NotRequired[list[str]]
-    role: t.NotRequired[str]
-    objective: t.NotRequired[str]
-    phase: t.NotRequired[str]
-    step: t.NotRequired[str]
-    defects: t.NotRequired[list[str]]
-    details: t.NotRequired[list[str]]
-    advice: t.NotRequired[str]
-    command: t.NotRequired[str]
-    offer: t.NotRequired[str]
-    arguments: t.NotRequired[dict[str, str]]
-
-
-class ExampleHistory(t.TypedDict):
-    """What happened to one example of a missed objective. See explain/families/histories.py."""
-
-    subject: str
-    kind: t.Literal["service", "canary", "node"]
-    entries: list[dict[str, t.Any]]  # in order, with ``at`` in seconds since the first create
-    omitted: int  # how many entries are left out; an entry's ``gap`` says how many of them came just before it
-    said: list[dict[str, t.Any]]  # the workers' errors, which have no time
-
-
-class RunJudgement(Conclusion):
-    objectives: list[Judgement]
-    reason: str  # the summary without the verdict
-
-
-class Truncation(t.TypedDict):
-    """A list or mapping that was cut to keep results.json below its size limit."""
-
-    path: str
-    kept: int
-    of: int
-
-
-class Results(t.TypedDict):
-    """The content of results.json."""
-
-    histories: t.NotRequired[dict[str, ExampleHistory]]  # by the id of the judgement
-    schema: int
-    run: RunInfo
-    environment: Environment
-    plan: dict[str, object]
-    measurements: Measurements
-    audit: Audit
-    cleanup: Measurements | None
-    timeline: t.NotRequired[Timeline]
-    anatomy: t.NotRequired[list[AnatomyRow]]
-    findings: list[FindingRow]
-    judgement: RunJudgement
-    files: list[str]
-    truncated: t.NotRequired[list[Truncation]]
-
-
-class Outcome(t.TypedDict):
-    """The combined results of all steps of a run, ready to be judged and reported."""
-
-    measurements: Measurements
-    audit: Audit
-    phases: list[PhaseRow]
-    problems: list[str]
+    controller: Controller
+    managers: list[TestedManager]
+    security: str
+    workers_ready: int
+    hollow_workers: int
+    generator: str | None
+    generators: t.Annotated[list[str], Doc("The hosts that shared the planned calls. Absent if there was only one.")]
+    costs: str
+    clock_factor: float
 
 
 class Terms(t.TypedDict, total=False):
@@ -268,3 +225,189 @@ class Owed(Terms):
     id: str
     label: str
     step: t.NotRequired[str]  # the key of its step, if that is reported separately
+
+
+class SampleCount(t.TypedDict):
+    """The expected and the required number of samples for an objective that limits a percentile."""
+
+    id: str
+    label: str
+    statistic: str
+    of: str
+    n: int
+    needed: int
+    exact: bool
+    enough: bool
+
+
+class PlanFact(t.TypedDict):
+    """A line of the printed plan."""
+
+    label: str
+    text: str
+
+
+class PlanData(t.TypedDict, total=False):
+    """What the run was going to do."""
+
+    services: int
+    replicas: int
+    containers: int
+    seconds: t.Annotated[
+        dict[str, list[float]], Doc("The lowest and the highest estimate for each step, and in total.")
+    ]
+    samples: list[SampleCount]
+    notes: list[str]
+    facts: list[PlanFact]
+    owed: t.Annotated[list[Owed], Doc("The verdicts without which the run is not green, listed before the load.")]
+
+
+class TimelineInterval(t.TypedDict):
+    """An event on the run's timeline."""
+
+    kind: str
+    what: t.Annotated[
+        str, Doc("For a fault, its kind. For an outage, writes or reads. For a phase, its name. For a node, down.")
+    ]
+    target: t.Annotated[str | None, Doc("the manager or worker, null for the whole cluster")]
+    start: t.Annotated[float, Doc("Start in seconds since the timeline's zero.")]
+    end: t.Annotated[float | None, Doc("End in seconds since the timeline's zero, or null if the event had not ended.")]
+    uncertainty: t.NotRequired[
+        t.Annotated[
+            float | None,
+            Doc("The uncertainty of start and end in seconds, or null if the host's clock offset is unknown."),
+        ]
+    ]
+
+
+class Timeline(t.TypedDict):
+    """Faults, phases, outages, leaders, nodes and replicas on the generator's clock. Only in runs with faults."""
+
+    zero: t.Annotated[float, Doc("when the run began, in Unix seconds")]
+    intervals: list[TimelineInterval]
+
+
+class AnatomyRow(t.TypedDict):
+    """The duration in seconds of one stage of a container's startup."""
+
+    step: str
+    low: t.Annotated[float | None, Doc("The lower bound of the mean in seconds, or null if unknown.")]
+    high: t.Annotated[
+        float | None, Doc("The upper bound of the mean in seconds. It equals low if the stage was measured directly.")
+    ]
+    timer: t.Annotated[
+        float | None,
+        Doc(
+            "The longest wait that Warren's timer for this stage can cause, in seconds. Null if the stage has no timer."
+        ),
+    ]
+
+
+class DefectRow(t.TypedDict):
+    """What a run saw of a known defect, in ``measurements.defects``. It showed in ``count`` of ``of`` chances."""
+
+    state: DefectState
+    count: t.NotRequired[int]
+    of: t.NotRequired[int]
+    doubtful: t.NotRequired[bool]  # its symptom showed, but a crash or failed heartbeats may explain that
+    note: str
+
+
+class FindingRow(t.TypedDict, total=False):
+    """Something that explains the results."""
+
+    id: t.Required[str]
+    severity: t.Required[str]
+    sentence: t.Required[str]
+    because: t.Required[str]
+    families: t.Annotated[list[str], Doc("The families of the objectives on which it bears.")]
+    explains: t.Annotated[list[str], Doc("The objectives whose misses it explains.")]
+    role: t.Annotated[str, Doc("How it explains a miss, such as cause, hardware, profile or busy. A symptom has none.")]
+    objective: t.Annotated[str, Doc("The objective whose miss it states in more detail.")]
+    phase: t.Annotated[str, Doc("The phase whose failure it reports.")]
+    step: t.Annotated[str, Doc("The step of the scenario that it is about.")]
+    defects: t.Annotated[list[str], Doc("The known defects that it shows.")]
+    details: t.Annotated[list[str], Doc("Lines of evidence, such as a stack.")]
+    advice: t.Annotated[str, Doc("The next step.")]
+    command: t.Annotated[str, Doc("The shell command that the advice introduces.")]
+    offer: t.Annotated[
+        str, Doc("What that command does, if it runs a playbook. Reports format it again for the reader's shell.")
+    ]
+    arguments: t.Annotated[dict[str, str], Doc("The variables for that playbook.")]
+
+
+class RunJudgement(Conclusion):
+    """The verdict on the run, and on each objective."""
+
+    objectives: list[Judgement]
+    reason: t.NotRequired[t.Annotated[str, Doc("The summary without the verdict.")]]
+
+
+class Truncation(t.TypedDict):
+    """A list or mapping that was cut to keep results.json below its size limit."""
+
+    path: str
+    kept: int
+    of: int
+
+
+class Results(t.TypedDict):
+    """The file is at most 1 MB and contains no secrets. Time series and raw samples are in separate files next to it.
+
+    New keys may be added to run, environment and measurements without a new schema number.
+    """
+
+    schema: int
+    run: RunInfo
+    environment: Environment
+    plan: PlanData
+    measurements: t.Annotated[
+        tree.Measurements,
+        Doc(
+            "One key for each phase, as documented by the phase's module. The key steps has the measurements of single "
+            "steps, by step id. An object with the key value is a measured number, and one with p50 and p99 is a "
+            "distribution."
+        ),
+    ]
+    audit: Audit
+    cleanup: t.Annotated[
+        CleanupResult | None,
+        Doc("A copy of measurements.cleanup, which shows whether the cluster is clean for the next run."),
+    ]
+    timeline: t.NotRequired[Timeline]
+    anatomy: t.NotRequired[
+        t.Annotated[
+            list[AnatomyRow],
+            Doc(
+                "The stages from a create until its containers are seen running, in order. "
+                "Each time is a mean over all containers. Only in runs that waited for containers."
+            ),
+        ]
+    ]
+    histories: t.NotRequired[
+        t.Annotated[
+            dict[str, ExampleHistory],
+            Doc("What happened to one example of a missed objective, by the id of the judgement."),
+        ]
+    ]
+    findings: list[FindingRow]
+    judgement: RunJudgement
+    files: t.Annotated[list[str], Doc("The samples, profiles and logs that were fetched, relative to this file.")]
+    truncated: t.NotRequired[
+        t.Annotated[
+            list[Truncation],
+            Doc(
+                "The lists and mappings that were truncated to stay within 1 MB, "
+                "and how many of their entries were kept."
+            ),
+        ]
+    ]
+
+
+class Outcome(t.TypedDict):
+    """The combined results of all steps of a run, ready to be judged and reported."""
+
+    measurements: Measurements
+    audit: Audit
+    phases: list[PhaseRow]
+    problems: list[str]

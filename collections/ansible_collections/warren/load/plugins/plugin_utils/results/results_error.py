@@ -9,8 +9,8 @@ import contextlib
 import typing as t
 from pathlib import Path
 
+from ...module_utils.text import untrusted
 from ..display.bugs import BUGS, bug_message
-from . import damage
 
 
 class ResultsError(Exception):
@@ -25,14 +25,17 @@ class DamageError(ValueError):
     """A stored value fits the schema, but cannot be right."""
 
 
+def damaged(file: Path | str, defect: Exception, remedy: str = "name another run") -> ResultsError:
+    """Return the error for a stored file with a defect, whose text may quote the file's keys."""
+    return ResultsError(f"{file} is damaged ({untrusted.sanitise_line(str(defect))})", remedy)
+
+
 @contextlib.contextmanager
 def reporting_damaged_results(*paths: Path) -> t.Iterator[None]:
-    """Turn an exception while using stored files into a ResultsError that names the damaged file, or reports a bug."""
+    """Turn an exception while using loaded files into a ResultsError. Only a DamageError is the fault of the files."""
     try:
         yield
     except DamageError as error:
-        raise ResultsError(f"{' or '.join(map(str, paths))} is damaged ({error})", "name another run") from error
+        raise damaged(" or ".join(map(str, paths)), error) from error
     except BUGS as error:
-        for file, defect in filter(None, map(damage.find, paths)):
-            raise ResultsError(f"{file} is damaged ({defect})", "name another run") from error
         raise ResultsError(bug_message(error)) from error

@@ -8,6 +8,7 @@ from __future__ import annotations
 import copy
 from collections.abc import Iterator
 
+from ...module_utils.records.record import Record
 from ...module_utils.text.units import truncate_list
 from .model import FindingRow, Results, Truncation
 from .plain_data import encode
@@ -70,9 +71,10 @@ def _with_truncation_notice(document: Results, cuts: dict[str, Truncation]) -> R
 
 
 def _nested_collections(value: object, path: str) -> Iterator[tuple[str, _Container]]:
-    """Yield the path and the value of every nested list and mapping."""
+    """Yield the path and the value of every nested list and mapping. A record needs all of its fields."""
     if isinstance(value, (dict, list)):
-        yield path, value
+        if not isinstance(value, Record):
+            yield path, value
         for name, entry in value.items() if isinstance(value, dict) else enumerate(value):
             yield from _nested_collections(entry, f"{path}.{name}")
 

@@ -24,8 +24,8 @@ from ...module_utils.node.processes.start_crash import StartCrash
 from ...module_utils.node.symptoms import Symptom
 from ..display.columns import Line
 from ..measure.bed_failures import LostHost
-from ..plan.plan import PlanData
 from ..plan.selection import PreparedScenario
+from ..results.model import PlanData
 from ..settings.model import MonitoredProcess
 from .reserve import NO_SPACE, Reserve
 

@@ -7,14 +7,39 @@ from __future__ import annotations
 
 import typing as t
 
+from ...module_utils.records.shapes import load
 
-def migrate(saved: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Return a parsed series.json with all keys. Each added value is how the releases without that key worked."""
-    return {
+
+class StoredAttempt(t.TypedDict):
+    side: str
+    run: str
+    error: str
+    seconds: float
+
+
+class SeriesFile(t.TypedDict):
+    """The content of series.json. The class Series explains the keys."""
+
+    schema: int
+    kind: str
+    given_runs: int | None
+    seed: int
+    identity: dict[str, object]
+    attempts: list[StoredAttempt]
+    method: str
+    reason: str
+    sizes: list[str]
+    min_rounds: int
+    overlap: float
+
+
+def migrate(saved: t.Mapping[str, object]) -> SeriesFile:
+    """Return a parsed series.json with all keys. Raises Damaged."""
+    before_these_keys = {
         "method": "",  # up to release 0.2, the sides of a comparison ran one after the other
         "reason": "",
         "sizes": [],  # up to release 0.4, a comparison had no large rounds
         "min_rounds": 6,  # up to release 0.5
         "overlap": 0.0,  # up to release 0.7, the parts of a scorecard ran one after the other
-        **saved,
     }
+    return load(SeriesFile, {**before_these_keys, **saved})

@@ -13,12 +13,13 @@ import secrets
 import statistics
 from pathlib import Path
 
+from ...module_utils.records import shapes
 from ...module_utils.records.measurement import texts_at
 from ...module_utils.text import untrusted
 from ..compare.sets import RunSet, read_set
 from ..results.loader import load
 from ..results.plain_data import encode
-from ..results.results_error import ResultsError, reporting_damaged_results
+from ..results.results_error import ResultsError, damaged
 from ..results.run_folders import point_latest, prepare, series_folder, write
 from ..settings.declarations import SETTINGS
 from .migration import migrate
@@ -94,31 +95,30 @@ class Series:
             remedy = f"name one of {recent}" if recent else "leave it out"
             raise ResultsError(f"resume is {name!r}, but {home} has no such series of {kind}.yml: {remedy}.")
         try:
-            content = untrusted.read_file(path)
-        except OSError as error:
-            raise ResultsError(f"{path} cannot be read ({error.strerror}): leave out resume.") from error
-        with reporting_damaged_results(path):
-            saved = migrate(untrusted.load_json(content))
-            if (saved["schema"], saved["kind"]) != (SCHEMA, kind):
+            content = shapes.load(dict[str, object], untrusted.load_json(untrusted.read_file(path)))
+            if (content.get("schema", SCHEMA), content.get("kind", kind)) != (SCHEMA, kind):
                 raise ResultsError(
                     f"{path} is from another playbook or a later release: resume it with the playbook and release "
                     "that started it."
                 )
-            attempts = [Attempt(**fields) for fields in saved["attempts"]]
-            runs_and_seed = saved["given_runs"] and int(saved["given_runs"]), int(saved["seed"])
-            method_and_reason = str(saved["method"]), str(saved["reason"])
-            sizes = list(map(str, saved["sizes"]))
-            return cls(
-                path.parent.resolve(),
-                kind,
-                *runs_and_seed,
-                dict(saved["identity"]),
-                attempts,
-                *method_and_reason,
-                sizes,
-                min_rounds=int(saved["min_rounds"]),
-                overlap=float(saved["overlap"]),
-            )
+            saved = migrate(content)
+        except OSError as error:
+            raise ResultsError(f"{path} cannot be read ({error.strerror}): leave out resume.") from error
+        except ValueError as error:
+            raise damaged(path, error) from error
+        return cls(
+            path.parent.resolve(),
+            kind,
+            saved["given_runs"] and int(saved["given_runs"]),
+            int(saved["seed"]),
+            saved["identity"],
+            [Attempt(row["side"], row["run"], row["error"], row["seconds"]) for row in saved["attempts"]],
+            saved["method"],
+            saved["reason"],
+            saved["sizes"],
+            min_rounds=int(saved["min_rounds"]),
+            overlap=saved["overlap"],
+        )
 
     def part(self, name: str, rounds: int) -> Series:
         """Return the series of large rounds that has this name, with the rounds that it has made so far."""

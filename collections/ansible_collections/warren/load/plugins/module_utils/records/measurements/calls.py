@@ -149,7 +149,7 @@ class ReplyTimeline(Record):
     end: t.Annotated[float, Doc("Unix seconds")]
     count: int
     # Ansible handles a string much faster than a list of numbers.
-    gaps: t.Annotated[str, Doc("The milliseconds between every nth reply, separated by spaces.")]
+    gaps: t.Annotated[str, Doc("The milliseconds between every nth reply, separated by spaces.")] = ABSENT
 
 
 class Window(Record):

@@ -15,13 +15,13 @@ from pathlib import Path
 from ....module_utils.records.measurement import lookup, value_at
 from ...hosts import expiry
 from ...measure.rounds import in_rounds
-from ...plan.plan import Plan, PlanData
+from ...plan.plan import Plan
 from ...plan.schedule import Schedule
 from ...plan.short_plan import overflow_warnings, short_plan
 from ...report.banner import plan_lines
 from ...report.screen import show, verbose
 from ...results.loader import load
-from ...results.model import Results
+from ...results.model import PlanData, Results
 from ...results.plain_data import plain
 from ...results.redaction import collect_secrets
 from ...results.results_error import ResultsError

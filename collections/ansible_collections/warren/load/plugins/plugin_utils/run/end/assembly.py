@@ -15,6 +15,7 @@ from ....module_utils.judge import causes
 from ....module_utils.judge.conclusion import conclude_with_reason
 from ....module_utils.judge.model import Conclusion, Judgement
 from ....module_utils.judge.per_step import unused_id
+from ....module_utils.records import shapes
 from ....module_utils.records.measurement import require, rows_at, texts_at, tree_at
 from ....module_utils.records.step import StepRecord
 from ....module_utils.records.unreadable import UnreadableTally
@@ -40,6 +41,7 @@ from ...results.model import (
     Measurements,
     Owed,
     PhaseRow,
+    PlanData,
     Results,
     Timeline,
 )
@@ -66,7 +68,7 @@ class ReportOptions(t.TypedDict):
     marks: list[str]
     phases: list[PhaseRow]
     environment: dict[str, object]
-    plan: dict[str, object]
+    plan: PlanData
     measurements: Measurements
     audit: Audit
     judgement: JudgeResult | None
@@ -114,7 +116,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN, journal: 
         "judgement": {**conclusion, "reason": reason, "objectives": objectives},
         "files": list(options.get("files") or []),
     }
-    document = t.cast("Results", plain(unmasked, secrets=secrets))
+    document = shapes.load(Results, plain(unmasked, secrets=secrets))
     findings = _findings(document, duration, options["findings"], secrets)
     document["findings"] = findings
     if reason := verdict_reason(document, problems(document, list(map(Finding.from_row, findings)))):

@@ -12,7 +12,7 @@ from ....module_utils.records.measurement import text_at
 from ...plan.expansion import built_in_steps
 
 
-def migrate(begun: dict[str, t.Any], events: t.Iterable[t.Mapping[str, object]]) -> dict[str, t.Any]:
+def migrate(begun: dict[str, object], events: t.Iterable[t.Mapping[str, object]]) -> dict[str, object]:
     """Return a parsed begun.json with its ``steps``. Release 0.1 stored none, because it had only built-in scenarios.
 
     ``events`` are those of the run's journal, in which each create begins a round.

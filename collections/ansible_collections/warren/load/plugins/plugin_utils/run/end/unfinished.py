@@ -16,6 +16,7 @@ from pathlib import Path
 
 from ....module_utils.node.state import state_folder
 from ....module_utils.node.system import process_table
+from ....module_utils.records import shapes
 from ....module_utils.records.journal import BEGINS, ENDED, FAULT_OVER, read
 from ....module_utils.records.measurement import value_at
 from ....module_utils.records.step import StepRecord
@@ -25,8 +26,9 @@ from ...phases import phase_of
 from ...phases.folding import InterruptedStep
 from ...phases.step import StepOutline
 from ...plan.scenario_files import ScenarioError
+from ...results.model import PlanData, RunDescription
 from ...results.plain_data import encode
-from ...results.results_error import ResultsError
+from ...results.results_error import ResultsError, damaged
 from ...results.run_folders import prepare, write
 from .assembly import ReportOptions
 from .begun_migration import migrate
@@ -42,18 +44,22 @@ Document = dict[str, object]
 class RecordedOwner(t.TypedDict):
     """The ansible-playbook process that owns a run."""
 
-    machine: str
+    machine: t.NotRequired[str]
     pid: int
     start: str
+
+
+class BegunRun(RunDescription):
+    started: t.NotRequired[float]  # in Unix seconds
 
 
 class BegunFile(t.TypedDict):
     """The content of begun.json."""
 
-    run: Document
+    run: BegunRun
     work_dir: str
     marks: t.NotRequired[list[str]]
-    plan: t.NotRequired[Document]
+    plan: t.NotRequired[PlanData]
     steps: list[StepOutline]
     owner: t.NotRequired[RecordedOwner]
 
@@ -106,10 +112,9 @@ def read_begun(folder: Path) -> BegunFile:
     path = folder / BEGUN
     try:
         content = untrusted.clean(untrusted.load_json(untrusted.read_file(path), str(path)))
-        begun = {**content, "run": dict(content["run"]), "work_dir": str(content["work_dir"])}
-        return t.cast("BegunFile", migrate(begun, read(folder / JOURNAL)))
-    except (OSError, ValueError, TypeError, KeyError, ScenarioError) as error:
-        raise ResultsError(f"{path} is damaged ({error}): no further data on this run is available.") from error
+        return shapes.load(BegunFile, migrate(shapes.load(Document, content), read(folder / JOURNAL)))
+    except (OSError, ValueError, ScenarioError) as error:
+        raise damaged(path, error, "no further data on this run is available") from error
 
 
 def _is_running(folder: Path) -> bool:

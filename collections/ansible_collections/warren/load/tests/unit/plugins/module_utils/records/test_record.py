@@ -108,3 +108,12 @@ def test_copies_are_records():
 
 def test_a_unit_reaches_the_numbers_of_its_container():
     assert fields_of(Result)["times"].of["p99"].of["high"].unit == "ms"
+
+
+def test_masking_does_not_damage_a_record():
+    masked = {"errors": {"Internal": 2, "no-token": "(removed)"}, "rows": [{"name": "a", "state": "(removed)"}]}
+    assert load(Result, masked).errors == {"Internal": 2}
+
+
+def test_a_typed_dict_lacks_an_optional_key_that_is_null():
+    assert load(Document, {"result": {}, "note": None}) == {"result": {}}

@@ -12,14 +12,12 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node.profiler.profiling import MOMENTS
 from ansible_collections.warren.load.plugins.module_utils.records.figures import Figure
-from ansible_collections.warren.load.plugins.plugin_utils.results import model
 from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
 from ansible_collections.warren.load.tests.support.stored_runs import UNPACKED, leaves
 
 COLLECTION = Path(__file__).parents[5]
 STORED = sorted(UNPACKED.glob("*/results/results.json"))
 SCHEMA = json.loads((COLLECTION / "docs/results.schema.json").read_text(encoding="utf-8"))
-PARTS = SCHEMA["properties"]
 
 
 @pytest.mark.parametrize("path", STORED, ids=lambda path: path.parents[1].name)
@@ -29,29 +27,12 @@ def test_a_complete_document_of_any_release_keeps_every_value(path):
 
 def test_required_keys_are_filled_in(tmp_path):
     stored = {"schema": 1, "run": {"id": "a"}, "environment": {}, "measurements": {}, "findings": []}
-    (tmp_path / "results.json").write_text(json.dumps(stored | {"judgement": {"objectives": []}}), encoding="utf-8")
+    judgement = {"verdict": "error", "green": False, "summary": "", "counts": {}, "objectives": []}
+    (tmp_path / "results.json").write_text(json.dumps(stored | {"judgement": judgement}), encoding="utf-8")
     loaded = load(tmp_path / "results.json")
     assert set(loaded) == set(SCHEMA["required"])
     times = {"started": None, "finished": None, "duration": None}
     assert loaded["run"] == {"id": "a", **times, "marks": [], "phases": [], "method": 1}
-
-
-@pytest.mark.parametrize(
-    ("typed", "described"),
-    [
-        (model.Results, SCHEMA),
-        (model.RunInfo, PARTS["run"]),
-        (model.PhaseRow, PARTS["run"]["properties"]["phases"]["items"]),
-        (model.Environment, PARTS["environment"]),
-        (model.RunHost, PARTS["environment"]["properties"]["hosts"]["items"]),
-        (model.FindingRow, PARTS["findings"]["items"]),
-        (model.RunJudgement, PARTS["judgement"]),
-        (model.Judgement, SCHEMA["$defs"]["judgement"]),
-        (model.MeasuredValue, SCHEMA["$defs"]["number"]),
-    ],
-)
-def test_the_types_have_the_keys_of_the_schema(typed, described):
-    assert set(typed.__annotations__) == set(described["properties"])
 
 
 def test_the_schema_allows_every_key_of_a_number():

@@ -16,11 +16,13 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
 from ansible_collections.warren.load.plugins.action import _fail, judge
-from ansible_collections.warren.load.plugins.plugin_utils.results import damage
+from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
 from ansible_collections.warren.load.plugins.plugin_utils.results.results_error import (
     ResultsError,
     reporting_damaged_results,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.run.end.unfinished import read_begun
+from ansible_collections.warren.load.plugins.plugin_utils.series.record import Series
 from ansible_collections.warren.load.tests.support.stored_runs import UNPACKED
 
 STORED = next((UNPACKED / "0922d231").rglob("results.json"))
@@ -50,9 +52,10 @@ def test_a_bug_is_still_reported_if_its_traceback_cannot_be_kept(monkeypatch):
 
 @pytest.mark.parametrize("release", sorted(path.name for path in UNPACKED.iterdir()))
 def test_no_release_stored_a_file_that_counts_as_damaged(release):
-    names = ("results.json", "series.json", "begun.json")
-    files = [file for name in names for file in sorted((UNPACKED / release).rglob(name))[::3]]
-    assert [defect for file in files if (defect := damage.find(file))] == []
+    for file in sorted((UNPACKED / release).rglob("results.json"))[::3]:
+        assert load(file, masked=False)["run"]["id"]
+    for file in (UNPACKED / release).rglob("series.json"):
+        assert Series.find(file.parents[1], json.loads(file.read_bytes())["kind"], file.parent.name).attempts
 
 
 @pytest.mark.parametrize(
@@ -61,17 +64,37 @@ def test_no_release_stored_a_file_that_counts_as_damaged(release):
         (lambda results: results["run"].pop("id"), "run.id is missing"),
         (
             lambda results: results["judgement"].update(objectives=[7]),
-            "judgement.objectives[0] is not of the type object",
+            "judgement.objectives[0] is not an object",
         ),
         (lambda results: results["judgement"].update(verdict="fine"), "judgement.verdict has an unknown value"),
-        (lambda results: results["measurements"].update(new={"rate": {"value": "x"}}), "measurements.new.rate."),
+        (
+            lambda results: results["measurements"].update(start_crashes=[7]),
+            "measurements.start_crashes[0] is not an object",
+        ),
     ],
 )
 def test_a_damaged_file_is_named_with_its_defect(tmp_path, change, defect):
     results = json.loads(STORED.read_bytes())
     change(results)
     (tmp_path / "results.json").write_text(json.dumps(results))
-    assert message(tmp_path).startswith(f"{tmp_path}/results.json is damaged ({defect}")
+    with pytest.raises(ResultsError) as caught:
+        load(tmp_path / "results.json")
+    assert str(caught.value) == f"{tmp_path}/results.json is damaged ({defect}): name another run."
+
+
+def test_a_damaged_series_is_named_with_its_defect(tmp_path):
+    series = Series.new(tmp_path, "ab", None, 1, {})
+    series.save()
+    path = series.folder / "series.json"
+    path.write_text(json.dumps(json.loads(path.read_bytes()) | {"attempts": [{"side": "base"}]}))
+    with pytest.raises(ResultsError, match=r"series.json is damaged \(attempts\[0\].\w+ is missing\)"):
+        Series.find(tmp_path, "ab", series.id)
+
+
+def test_a_damaged_mark_of_a_killed_run_is_named_with_its_defect(tmp_path):
+    (tmp_path / "begun.json").write_text(json.dumps({"run": {"id": 7}, "work_dir": "/work"}))
+    with pytest.raises(ResultsError, match=r"begun.json is damaged \(run.id is not text\)"):
+        read_begun(tmp_path)
 
 
 @pytest.mark.parametrize("plugin", [_fail, judge])

@@ -13,7 +13,7 @@ from pathlib import Path
 import jsonschema
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.results import damage, loader, run_folders, size_limit
+from ansible_collections.warren.load.plugins.plugin_utils.results import loader, run_folders, size_limit
 from ansible_collections.warren.load.plugins.plugin_utils.results.file_masking import mask_file_content
 from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load, parse_timestamp
 from ansible_collections.warren.load.plugins.plugin_utils.results.plain_data import encode, plain
@@ -375,14 +375,8 @@ def test_a_document_that_is_nested_too_deeply_is_refused(tmp_path):
 
 
 def test_a_file_that_cannot_be_read_is_not_called_damaged(tmp_path):
-    assert damage.find(tmp_path / "results.json") is None
-
-
-def test_a_value_that_fits_none_of_its_forms_is_damage(tmp_path):
-    document = stored_runs.run(0)
-    document["measurements"]["latency"]["calibration"] = "fast"
-    stored_runs.store(tmp_path, document)
-    assert damage.find(tmp_path)[1] == "measurements.latency.calibration has an unknown form"
+    with pytest.raises(run_folders.ResultsError, match="cannot be read"):
+        load(tmp_path / "results.json")
 
 
 def test_a_run_with_an_id_of_the_user_is_dated_by_its_start(tmp_path):

@@ -154,5 +154,5 @@ def test_a_damaged_record_of_the_start_is_named(tmp_path, text):
 
 
 def test_a_run_without_a_recorded_owner_is_not_running(tmp_path):
-    (tmp_path / "begun.json").write_text('{"run": {}, "work_dir": ""}')
+    (tmp_path / "begun.json").write_text('{"run": {"id": "a"}, "work_dir": ""}')
     assert not unfinished._is_running(tmp_path)
