@@ -31,7 +31,7 @@ from ..plugin_utils.run.task_host import TaskHost
 from ..plugin_utils.run.task_variables import Variables
 
 SPEC = documented_spec(__name__)
-# These modules need gRPC and JMESPath, so they run with the load generator's Python interpreter.
+# These modules need gRPC, so they run with the load generator's Python interpreter.
 MODULES_NEEDING_LIBRARIES = (
     "_edits",
     "_share",
@@ -39,7 +39,6 @@ MODULES_NEEDING_LIBRARIES = (
     "cleanup",
     "cluster_info",
     "fault_target",
-    "judge",
     "preflight",
     "_resume",
 )

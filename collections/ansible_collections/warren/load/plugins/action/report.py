@@ -35,7 +35,7 @@ from ..plugin_utils.results.results_error import ResultsError, reporting_damaged
 from ..plugin_utils.results.run_folders import point_latest, prepare, run_folder, run_id, write
 from ..plugin_utils.run.controller import describe_controller
 from ..plugin_utils.run.end import unfinished
-from ..plugin_utils.run.end.assembly import ReportOptions, assemble
+from ..plugin_utils.run.end.assembly import ReportOptions, assemble, with_failed_report
 
 # Files whose names end with these suffixes are fetched from the load generator.
 FETCHED_SUFFIXES = ("journal.jsonl", "-samples.csv", "-samples.csv.gz")
@@ -79,12 +79,7 @@ class ActionModule(ControllerAction):
             if not (problem or self.of_killed):
                 unfinished.end(folder)
         if problem:
-            # A report file could not be written. Add a failed phase so that the run fails, and write the results again.
-            options["phases"] = [
-                *(phase for phase in options["phases"] if phase.get("name") != "report"),
-                {"name": "report", "status": "failed", "duration": None, "error": problem},
-            ]
-            document = assemble(options, secrets, folder / "samples" / "journal.jsonl")
+            document = assemble(with_failed_report(options, problem), secrets, folder / "samples" / "journal.jsonl")
             files, _problem = _write_reports(document, folder, junit=junit)
         try:
             if (

@@ -338,8 +338,8 @@ class CallbackModule(CallbackBase):
                 message = failure if phase == failed_phase else _message(self._masked(result, {"msg": log["error"]}))
                 self._record_phase(result, phase, "error", message, log["seconds"])
         if stage in ("prepare", "conclude", "finish"):
-            if stage == "conclude":
-                self._record_judgement(state.judgement)
+            if stage == "conclude" and (judgement := state.judgement):
+                self._record_judgement({**judgement, "judgements": judgement["objectives"]})
             self._record_run("report" if state.report else "plan", {**state.report, **(state.identity or {})})
             for phase in PHASES_OF_EVERY_RUN:
                 if stage == "finish" and (PHASES, phase) not in self._cases:

@@ -216,11 +216,10 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.generator.libraries import lacking
-from ..module_utils.judge import per_step
 from ..module_utils.judge.judging import judge
 from ..module_utils.judge.limits import FAIL_AT
-from ..module_utils.judge.merging import merge
-from ..module_utils.judge.rows import MARKS, SCALES, SCENARIOS, ObjectiveError, load_rows
+from ..module_utils.judge.merging import merge, select
+from ..module_utils.judge.rows import MARKS, SCALES, SCENARIOS, ObjectiveError
 from ..module_utils.records import defaults
 
 try:
@@ -255,11 +254,10 @@ def main() -> None:
 
 
 def _judge_or_validate(options: dict[str, t.Any]) -> t.Mapping[str, object]:
-    rows = load_rows(merge(options["objectives"], options["changes"]), options["steps"])
-    added_ids = {row.id for row in rows} - {row.get("id") for row in options["objectives"]}
-    applicable = per_step.applicable_objectives(rows, options["scenario"], options["absent"], added_ids)
+    rows, changes = options["objectives"], options["changes"]
+    applicable = select(rows, changes, options["scenario"], options["steps"], options["absent"])
     if options["measurements"] is None:
-        return {"summary": f"{len(rows)} objectives are well formed"}
+        return {"summary": f"{len(merge(rows, changes))} objectives are well formed"}
     return judge(
         options["measurements"],
         options["audit"],

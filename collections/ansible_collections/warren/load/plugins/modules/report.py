@@ -96,6 +96,10 @@ options:
     description: Private to the collection. When the workers' hosts saw each container start and end, by container id.
     type: dict
     version_added: 0.9.0
+  _verdict:
+    description: Private to the collection. The C(judgement) of C(results.json), if the caller has reached it.
+    type: dict
+    version_added: 0.11.0
   _print:
     description:
       - Private to the collection. If false, the summary is returned instead of printed.

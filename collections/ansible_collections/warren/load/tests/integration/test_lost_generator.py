@@ -45,4 +45,4 @@ def test_there_is_one_summary_and_it_begins_with_the_first_cause(tmp_path):
         assert list(dict.fromkeys(re.findall(r"The phase (\S+) failed", text))) == failed
         assert re.search(r"ansible-playbook .*cleanup", text)
     cases = ElementTree.parse(run / "junit.xml").iterfind(".//testcase[@classname='warren.load.phases'][error]")
-    assert [name for case in cases if (name := case.get("name")) != "judge"] == failed
+    assert [case.get("name") for case in cases] == failed

@@ -13,7 +13,6 @@ from pathlib import Path
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.warren.load.plugins.modules import judge
 from ansible_collections.warren.load.plugins.plugin_utils.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.report import banner
 from ansible_collections.warren.load.plugins.plugin_utils.run import cluster_lookup, stages
@@ -93,7 +92,6 @@ class FakeHost:
             "sampler": {"pid": 7},
             "sampler stopped": {"rows": [], "unavailable": [], "sampler": {}},
             "cleanup": {"measurements": {"duration": 1.0, "services_left": 0, "containers_left": 0}},
-            "judge": _judge,
             "report": self._report,
         }
         self.results, self.summaries, self.has_full_disk = None, [], False
@@ -152,14 +150,6 @@ class FakeHost:
             "_lines": [[(self.results["judgement"]["summary"], "")]],
             **{key: self.results["judgement"][key] for key in ("verdict", "green", "summary")},
         }
-
-
-def _judge(arguments):
-    defaults = {"changes": None, "measurements": None}
-    try:
-        return judge._judge_or_validate(defaults | arguments)
-    except judge.ObjectiveError as error:
-        return {"failed": True, "msg": str(error)}
 
 
 class Tasks:

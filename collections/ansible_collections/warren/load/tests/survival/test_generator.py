@@ -61,9 +61,8 @@ def check_the_end(place: Place, phases: set[str], output: str) -> None:
     assert "Traceback" not in output
     outcome = place.outcome()
     assert not outcome["judgement"]["green"]
-    assert phases - {"judge"} <= {row["name"] for row in outcome["run"]["phases"] if row["status"] == "failed"}
-    if "judge" in phases:
-        assert "the host cannot be reached" in outcome["judgement"]["summary"]
+    assert phases <= {row["name"] for row in outcome["run"]["phases"] if row["status"] == "failed"}
+    assert outcome["judgement"]["objectives"]
     assert phases <= place.red_cases().keys()
     assert output.count("\nVerdict: ") == 1
 
@@ -78,12 +77,12 @@ def check_cleanup(place: Place, world: World, cut: Path) -> None:
 
 
 def test_it_cannot_be_reached_from_a_phase_on(place: Place, world: World) -> None:
-    """From latency on: neither that nor cleanup nor the verdict can be had, and each says so."""
+    """From latency on: neither that nor cleanup can be had, and each says so."""
     play = place.start()
     play.until_task(PHASES["latency"])
     cut = cut_off(place)
     assert play.wait() == 2
-    check_the_end(place, {"latency", "cleanup", "judge"}, play.output)
+    check_the_end(place, {"latency", "cleanup"}, play.output)
     place.wait_for_engines()
     assert records_of(world) > 0
     check_cleanup(place, world, cut)

@@ -14,7 +14,22 @@ from .model import Conclusion, Judgement, RunVerdict, Verdict, as_dict
 from .validity import audit_reasons
 
 VERDICTS: tuple[Verdict, ...] = t.get_args(Verdict)
-_WORST_FIRST: tuple[Verdict, ...] = ("fail", "invalid", "inconclusive", "pass")
+
+
+def worst_first(*, disturbed: bool = False) -> tuple[RunVerdict, ...]:
+    """Return the verdicts in order of precedence. If the test was ``disturbed``, an error may be a mere effect."""
+    if disturbed:
+        return ("fail", "invalid", "error", "not judged", "inconclusive", "pass")
+    return ("fail", "error", "invalid", "not judged", "inconclusive", "pass")
+
+
+def decide(verdicts: t.Iterable[RunVerdict], *, disturbed: bool, convincing: bool) -> tuple[RunVerdict, bool]:
+    """Return the verdict on a run or a scorecard from those on its members, and whether it is green.
+
+    The members are ``convincing`` if something passed, and nothing that is undecided seems to miss its limit.
+    """
+    verdict = min(verdicts, key=worst_first(disturbed=disturbed).index)
+    return verdict, convincing and verdict in ("pass", "inconclusive")
 
 
 def conclude(
@@ -45,29 +60,34 @@ def conclude_with_reason(
 ) -> tuple[Conclusion, str]:
     """Return ``(conclusion, reason)``: the result of conclude(), and the part of its summary after the verdict."""
     counts = {verdict: sum(entry["verdict"] == verdict for entry in judgements) for verdict in VERDICTS}
-    verdict: RunVerdict = next((candidate for candidate in _WORST_FIRST if counts[candidate]), "not judged")
-    reason = _reason(verdict, judgements, leading) if judgements else unjudged or "no objectives"
-    unjudged_required = [entry for entry in judgements if entry.get("required") and entry["verdict"] == "not judged"]
-    if unjudged_required and verdict in ("pass", "inconclusive"):
-        verdict = "not judged"
-        reason = "no evidence for " + "; ".join(
-            f"{entry['label']} ({entry['note']})" for entry in unjudged_required[:3]
-        )
     bed_failure = as_dict(as_dict(audit).get("test_bed"))
     # An unproven fault cannot make a phase fail, so the phase's error is kept.
-    if bed_failure and verdict != "fail" and not (broken and bed_failure["kind"] == UNPROVEN):
-        verdict, reason = "error" if bed_failure["kind"] == NOT_UNDONE else "invalid", str(bed_failure["failure"])
-    elif broken and verdict != "fail":
-        # A run with a failed phase cannot pass, because the part that was not measured might have been worse.
-        verdict, reason = "error", f"the phase{'s' if len(broken) > 1 else ''} {all_of(broken)} failed"
-        reason += f". Nothing was judged: {unjudged}" if unjudged and not judgements else ""
-    green = (
-        verdict in ("pass", "inconclusive")
-        and counts["pass"] > 0
-        and not any(entry.get("failing") for entry in judgements if entry["verdict"] == "inconclusive")
-    )
-    summary = f"{verdict}{reservation(verdict, audit)}: {reason}"
-    return {"verdict": verdict, "green": green, "counts": counts, "summary": summary}, reason
+    if broken and bed_failure.get("kind") == UNPROVEN:
+        bed_failure = {}
+    reasons = _objective_reasons(judgements, unjudged, leading)
+    if broken:  # the part that was not measured might have been worse
+        reasons["error"] = f"the phase{'s' if len(broken) > 1 else ''} {all_of(broken)} failed"
+        reasons["error"] += f". Nothing was judged: {unjudged}" if unjudged and not judgements else ""
+    disturbed = bool(bed_failure) and bed_failure["kind"] != NOT_UNDONE
+    if bed_failure:
+        reasons["invalid" if disturbed else "error"] = str(bed_failure["failure"])
+    seems_to_miss = any(entry.get("failing") for entry in judgements if entry["verdict"] == "inconclusive")
+    verdict, green = decide(reasons, disturbed=disturbed, convincing=counts["pass"] > 0 and not seems_to_miss)
+    summary = f"{verdict}{reservation(verdict, audit)}: {reasons[verdict]}"
+    return {"verdict": verdict, "green": green, "counts": counts, "summary": summary}, reasons[verdict]
+
+
+def _objective_reasons(judgements: t.Sequence[Judgement], unjudged: str, leading: str) -> dict[RunVerdict, str]:
+    """Return the verdicts that the objectives alone suggest for the run, each with its reason."""
+    if not judgements:
+        return {"not judged": unjudged or "no objectives"}
+    decided = [entry["verdict"] for entry in judgements if entry["verdict"] != "not judged"]
+    worst: RunVerdict = min(decided, key=worst_first().index, default="not judged")
+    reasons: dict[RunVerdict, str] = {worst: _reason(worst, judgements, leading)}
+    if lacking := [entry for entry in judgements if entry.get("required") and entry["verdict"] == "not judged"]:
+        gaps = "; ".join(f"{entry['label']} ({entry['note']})" for entry in lacking[:3])
+        reasons.setdefault("not judged", f"no evidence for {gaps}")
+    return reasons
 
 
 def reservation(verdict: RunVerdict, audit: object) -> str:

@@ -4,7 +4,7 @@
 
 """Judge measurements against objectives. Pure functions.
 
-``judge`` gives each objective a verdict, and ``conclude`` combines these into the run's verdict.
+``Objectives.judge`` gives each objective a verdict, and ``conclude`` combines these into the run's verdict.
 
 The *level* depends only on the measured value: ``target``, ``acceptable`` or ``critical`` as in the table of Warren's
 load testing guide, or ``missed`` for the gap that the table leaves between acceptable and critical.
@@ -48,7 +48,7 @@ A measurement marked ``complete: false`` can fail but not pass; its ``coverage``
 is ``not judged`` if its value is missing or impossible. The run is then not green if the objective is mandatory,
 either always (``required``) or for this run (``promised``). An objective is also ``not judged`` if its measurement
 says why no limit applies (``unjudged``). That keeps the run from being green only if the objective is ``required``.
-The controller also requires the verdicts that the run's plan lists (plugin_utils/explain/families/owed.py).
+plugin_utils/run/end/verdict.py adds what only a whole run has, such as the verdicts that its plan lists.
 
 An objective with the key ``each`` is judged separately for each measured RPC, so that a fast read cannot hide a slow
 write.
@@ -60,6 +60,8 @@ because larger sizes were not tested.
 
 from __future__ import annotations
 
+import dataclasses
+import json
 import typing as t
 from collections.abc import Mapping
 
@@ -91,9 +93,45 @@ from .validity import why_invalid
 SWITCHED_OFF = "switched off in the objectives file"
 
 
+@dataclasses.dataclass(frozen=True)
+class Objectives:
+    """A run's objectives, and what decides their limits. The ``judge`` module documents the fields."""
+
+    rows: t.Sequence[ValidObjective]
+    scale: str
+    scenario: str = "load"
+    fail_at: str = "missed"
+    marks: t.Sequence[str] = ()
+    steps: t.Sequence[Mapping[str, object]] = ()
+
+    def judge(self, measurements: Mapping[str, object], audit: Mapping[str, object]) -> list[Judgement]:
+        """Judge every objective that applies to the scenario, once for each step whose measurements it uses."""
+        rows = per_step.applicable_objectives(self.rows, self.scenario, ())
+        # JMESPath's functions reject subclasses of dict, such as records.
+        cases = per_step.cases(rows, as_dict(json.loads(json.dumps(measurements))), as_dict(audit), self.steps)
+        judged = [(case.row, self._judge_case(case)) for case in cases]
+        other_judgements = [judgement for row, judgement in judged if not row.size]
+        for row, judgement in judged:
+            if row.size:
+                _judge_size(judgement, other_judgements)
+            if judgement["verdict"] not in ("pass", "not judged"):
+                t.cast(ObjectiveKind, judgement).update(row.kind)
+        return [judgement for _row, judgement in judged]
+
+    def _judge_case(self, case: per_step.ObjectiveCase) -> Judgement:
+        judgement = _judge_row(
+            case.row, case.measurements, case.audit, scale=self.scale, fail_at=self.fail_at, marks=self.marks
+        )
+        if case.step:
+            judgement["step"] = case.step
+        if case.row.advisory:
+            _make_advisory(judgement)
+        return judgement
+
+
 def judge(
     measurements: Mapping[str, object],
-    audit: Tree,
+    audit: Mapping[str, object],
     rows: t.Sequence[ValidObjective],
     *,
     scale: str,
@@ -102,27 +140,8 @@ def judge(
     marks: t.Sequence[str] = (),
     steps: t.Sequence[Mapping[str, object]] = (),
 ) -> JudgedRun:
-    """Judge every objective that applies to the scenario, once for each step whose measurements it uses.
-
-    Return ``{judgements, verdict, green, counts, summary}``, as documented in the ``judge`` module.
-    """
-    cases = per_step.cases(per_step.applicable_objectives(rows, scenario, ()), as_dict(measurements), audit, steps)
-    judged = [
-        (case.row, _judge_row(case.row, case.measurements, case.audit, scale=scale, fail_at=fail_at, marks=marks))
-        for case in cases
-    ]
-    for case, (row, judgement) in zip(cases, judged, strict=True):
-        if case.step:
-            judgement["step"] = case.step
-        if row.advisory:
-            _make_advisory(judgement)
-    other_judgements = [judgement for row, judgement in judged if not row.size]
-    for row, judgement in judged:
-        if row.size:
-            _judge_size(judgement, other_judgements)
-        if judgement["verdict"] not in ("pass", "not judged"):
-            t.cast(ObjectiveKind, judgement).update(row.kind)
-    judgements = [judgement for _row, judgement in judged]
+    """Judge measurements by the objectives alone, and return the result of the ``judge`` module."""
+    judgements = Objectives(rows, scale, scenario, fail_at, marks, steps).judge(measurements, audit)
     return {"judgements": judgements, **conclude(judgements, audit)}
 
 

@@ -2,10 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Merge a user's objectives into the built-in ones: change, add or disable objectives by id.
-
-The functions are pure and do not need jmespath, so they can run on the controller. load_rows validates the result.
-"""
+"""Merge a user's objectives into the built-in ones: change, add or disable objectives by id."""
 
 from __future__ import annotations
 
@@ -14,10 +11,24 @@ import typing as t
 from ..text.spelling import correction
 from ..text.units import UNITS, convert
 from .model import Tree, as_dict
-from .rows import REQUIRED, ObjectiveError
+from .per_step import applicable_objectives
+from .rows import REQUIRED, ObjectiveError, ValidObjective, load_rows
 
 _MERGED_KEYS = ("limits", "not_judged_with")  # these dicts are merged; other values are replaced whole
 _KEYS_WITH_UNIT = ("limits", "scales", "timers")
+
+
+def select(
+    rows: t.Sequence[Tree],
+    changes: object,
+    scenario: str,
+    steps: t.Sequence[t.Mapping[str, object]] = (),
+    absent: t.Collection[str] = (),
+) -> list[ValidObjective]:
+    """Apply the user's changes, validate the result, and return the objectives of a scenario. Raises ObjectiveError."""
+    merged = load_rows(merge(rows, changes), steps)
+    added_ids = {row.id for row in merged} - {str(row.get("id")) for row in rows}
+    return applicable_objectives(merged, scenario, absent, added_ids)
 
 
 def merge(rows: t.Sequence[object], changes: object) -> list[object]:

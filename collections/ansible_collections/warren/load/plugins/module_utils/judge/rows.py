@@ -233,11 +233,6 @@ def load_rows(raw: object, steps: t.Iterable[t.Mapping[str, object]] = ()) -> li
     return rows
 
 
-def parse_rows(raw: t.Iterable[object]) -> list[ValidObjective]:
-    """Return the objectives typed, without checking their paths, since the controller may lack jmespath."""
-    return [_parse_row(entry, position, None) for position, entry in enumerate(raw, 1)]
-
-
 def compile_path(path: str) -> t.Any:
     """Compile a JMESPath expression. Raise ValueError with jmespath's message if the expression is invalid."""
     if jmespath is None:
@@ -258,7 +253,7 @@ def search(path: str, measurements: object) -> object:
         return None
 
 
-def _parse_row(entry: object, position: int, shape: Fields | None) -> ValidObjective:
+def _parse_row(entry: object, position: int, shape: Fields) -> ValidObjective:
     if not isinstance(entry, dict):
         raise ObjectiveError(f"Objective number {position} is not a mapping: write 'id: ...', 'path: ...' and so on.")
     name = _name_in_errors(entry, position)
@@ -366,9 +361,7 @@ def _parse_timers(name: str, value: object) -> float:
     return timers
 
 
-def _path_shape(name: str, key: str, path: str, schema: Fields | None) -> object:
-    if schema is None:
-        return None
+def _path_shape(name: str, key: str, path: str, schema: Fields) -> object:
     try:
         return shape_of(compile_path(path).parsed, schema)
     except ValueError as error:
@@ -377,7 +370,7 @@ def _path_shape(name: str, key: str, path: str, schema: Fields | None) -> object
         raise ObjectiveError(f"{name}: '{key}' is '{path}', but {error}.") from error
 
 
-def _check_path(name: str, key: str, path: str, unit: str, schema: Fields | None) -> None:
+def _check_path(name: str, key: str, path: str, unit: str, schema: Fields) -> None:
     shape = _path_shape(name, key, path, schema)
     if isinstance(shape, (Fields, Each, Items)):
         raise ObjectiveError(f"{name}: '{key}' is '{path}', which is a group of values: name one of them.")
@@ -408,7 +401,7 @@ def _parse_limits(
     entry: dict[str, object],
     key: str,
     value: object,
-    shape: Fields | None,
+    shape: Fields,
     base: dict[str, Limit] | None = None,
 ) -> dict[str, Limit]:
     """Validate and return a set of limits, without filling in defaults.

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from ...module_utils.judge import row_defaults
 from ...module_utils.judge.judging import judge
-from ...module_utils.judge.rows import SCORECARD, parse_rows
+from ...module_utils.judge.rows import SCORECARD, load_rows
 from ..measure.processes.kept import kept_metrics
 from ..results.model import Results
 from .rows import LEAKS
@@ -20,7 +20,7 @@ def migrate_part(name: str, document: Results) -> None:
     if is_judged or name not in LEAKS.parts:
         return
     measurements["kept"] = kept_metrics(measurements)
-    rows = parse_rows(row_defaults.built_in()[objective] for objective in LEAKS.proof)
+    rows = load_rows([row_defaults.built_in()[objective] for objective in LEAKS.proof])
     leaks = judge(measurements, {}, rows, scale="custom", scenario=SCORECARD)
     judgement["objectives"] += leaks["judgements"]
     if leaks["verdict"] == "fail":

@@ -9,6 +9,7 @@ import dataclasses
 import typing as t
 
 from ...module_utils.api.known_defects import DEFECTS, MANAGER_OUTAGE
+from ...module_utils.judge.conclusion import decide, worst_first
 from ...module_utils.judge.model import RunVerdict
 from ...module_utils.records.measurement import text_at, tree_at
 from ...module_utils.text.units import all_of, pluralize
@@ -39,8 +40,6 @@ if t.TYPE_CHECKING:
     from ..series.record import Series
     from .parts import Qualification
 
-_WORST_FIRST: tuple[RunVerdict, ...] = ("fail", "invalid", "error", "not judged", "inconclusive", "pass")
-
 
 class OverallVerdict(t.NamedTuple):
     parts: list[PartResult]
@@ -63,10 +62,11 @@ def judge(series: Series, plan: Qualification) -> OverallVerdict:
     failed = failures(parts)
     rows = scores(plan, parts, failed)
     problems = [*merged(parts, failed), *_gaps(plan, parts, rows)]
-    problems = with_one_command(sorted(problems, key=lambda problem: _WORST_FIRST.index(problem.verdict)))
+    # The parts share a machine, so what made one of them invalid has disturbed the whole scorecard.
+    order = worst_first(disturbed=True)
+    problems = with_one_command(sorted(problems, key=lambda problem: order.index(problem.verdict)))
     verdicts = [part.verdict for part in parts] + [problem.verdict for problem in problems]
-    verdict = min(verdicts, key=_WORST_FIRST.index)
-    green = verdict in ("pass", "inconclusive") and all(part.green for part in parts)
+    verdict, green = decide(verdicts, disturbed=True, convincing=all(part.green for part in parts))
     defects = shown_defects(rows, parts)
     reason = " ".join(_reason(verdict, plan, parts, rows, problems))
     return OverallVerdict(parts, rows, problems, verdict, green, defects, reason)

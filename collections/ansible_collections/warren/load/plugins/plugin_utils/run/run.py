@@ -14,7 +14,8 @@ import typing as t
 from collections.abc import Iterator
 from pathlib import Path
 
-from ...module_utils.judge.merging import merge
+from ...module_utils.judge.judging import Objectives
+from ...module_utils.judge.merging import merge, select
 from ...module_utils.judge.rows import SCORECARD
 from ...module_utils.records.host_report import HostReport
 from ...module_utils.records.measurement import lookup
@@ -149,7 +150,7 @@ class Run:
 
     @property
     def has_libraries(self) -> bool:
-        """Whether the generator can run the modules that need gRPC or JMESPath."""
+        """Whether the generator can run the modules that need gRPC."""
         return not self.check_mode or "generator_python" in self.variables
 
     # Errors
@@ -237,16 +238,12 @@ class Run:
         path = self.settings["objectives_file"]
         return objectives_file.load(path, self.variables.loader.get_text_file_contents) if path else None
 
-    @property
-    def judge_arguments(self) -> dict[str, object]:
-        """The arguments that tell the `judge` module which objectives apply."""
-        return {
-            "objectives": list(map(for_real_workers, self.objectives)) if self.workers.mixed else self.objectives,
-            "changes": self.objective_changes,
-            "scenario": self.scenario["judge_as"],
-            "steps": self.schedule.separately_judged_steps,
-            "absent": self.schedule.absent_measurements,
-        }
+    def select_objectives(self) -> Objectives:
+        """Return the objectives that apply to this run, with the user's changes. Raises ObjectiveError."""
+        rows = list(map(for_real_workers, self.objectives)) if self.workers.mixed else self.objectives
+        scenario, steps = self.scenario["judge_as"], self.schedule.separately_judged_steps
+        selected = select(rows, self.objective_changes, scenario, steps, self.schedule.absent_measurements)
+        return Objectives(selected, self.settings["scale"], scenario, self.settings["fail_at"], self.marks, steps)
 
     # Steps
 

@@ -25,7 +25,7 @@ from ...module_utils.node.symptoms import Symptom
 from ..display.columns import Line
 from ..measure.bed_failures import LostHost
 from ..plan.selection import PreparedScenario
-from ..results.model import PlanData
+from ..results.model import PlanData, RunJudgement
 from ..settings.model import MonitoredProcess
 from .reserve import NO_SPACE, Reserve
 
@@ -272,7 +272,7 @@ class RunState:
     nodes_down = StoredValue[list[str]](Lifetime.LOAD, [])  # those that Warren has listed as down in any step
     lost_hosts = StoredValue[list[LostHost]](Lifetime.LOAD, [])
     profiles = StoredValue[Result](Lifetime.LOAD, {})
-    judgement = StoredValue[Result](Lifetime.LOAD, {})
+    judgement = StoredValue[RunJudgement | None](Lifetime.LOAD, None)  # for the JUnit callback
     report = StoredValue[Result](Lifetime.LOAD, {})
     logs_to_keep = StoredValue[dict[str, list[MonitoredProcess]]](Lifetime.LOAD, {})  # by host
     written = StoredValue[Written | None](Lifetime.LOAD, None)

@@ -10,7 +10,8 @@ import re
 import typing as t
 
 from ...module_utils.generator.side_by_side.spec import CHECKS
-from ...module_utils.judge import judging, per_step, rows
+from ...module_utils.judge import per_step, rows
+from ...module_utils.judge.judging import Objectives
 from ...module_utils.records.measurement import rows_at, text_at, texts_at
 from ...module_utils.records.step import StepRecord
 from ..measure.containers import fleet_stats
@@ -21,8 +22,9 @@ from ..results.file_masking import mask_file_content
 from ..results.model import Owed
 from ..results.plain_data import encode
 from ..results.run_folders import prepare, write
-from ..run.end import fold
+from ..run.end import verdict
 from ..run.end.assembly import assemble
+from ..run.end.fold import Recorded
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
@@ -78,21 +80,23 @@ def judge(side: SideResult, run_facts: Known, objectives: Sequence[Measurements]
     records = t.cast("dict[str, StepRecord]", side["records"])
     # A manager that did not start has no sampler to measure the disk, but a round has only one host.
     full_disk_record = {ROUND: {"_full_disk": True}} if not samplers and _NO_SPACE in side["error"].lower() else {}
-    folded = fold.fold(
+    recorded = Recorded(
         _STEPS,
         records | t.cast("dict[str, StepRecord]", full_disk_record),
         {ROUND: side["error"]} if side["error"] else {},
         observations,
+        side["start_up"],
     )
-    folded["measurements"] |= side["start_up"]
     applicable = rows.load_rows([row for row in objectives if row["id"] in OBJECTIVES])
-    judged = judging.judge(
-        folded["measurements"],
-        folded["audit"],
-        applicable,
-        scale=text_at(run_facts.run, "scale"),
-        fail_at=text_at(run_facts.run, "fail_at"),
-        marks=run_facts.marks,
+    scale, fail_at = text_at(run_facts.run, "scale"), text_at(run_facts.run, "fail_at")
+    owed = _owed(applicable, run_facts) if records else []
+    folded, judgement = verdict.judge(
+        verdict.Case(
+            recorded,
+            Objectives(applicable, scale, fail_at=fail_at, marks=run_facts.marks),
+            owed,
+            verdict.Setup(run_facts.environment, run_facts.marks, observations.fixed),
+        )
     )
     return assemble(
         {
@@ -100,10 +104,10 @@ def judge(side: SideResult, run_facts: Known, objectives: Sequence[Measurements]
             "marks": run_facts.marks,
             "phases": [row for row in folded["phases"] if row["name"] in (ROUND, *records)],
             "environment": run_facts.environment,
-            "plan": {"owed": _owed(applicable, run_facts)} if records else {},
+            "plan": {"owed": owed} if records else {},
             "measurements": folded["measurements"],
             "audit": folded["audit"],
-            "judgement": {"judgements": judged["judgements"]},
+            "_verdict": judgement,
             "findings": [*folded["problems"], *records.get(CHECKS, {}).get("problems", [])],
             "records": {},
             "files": sorted(filter(_FILE.fullmatch, side["files"])),

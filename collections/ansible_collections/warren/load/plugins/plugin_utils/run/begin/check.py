@@ -143,9 +143,10 @@ def begin(run: Run, host: StageHost) -> None:
     with run.phase("preflight"):
         if not run.check_mode:
             abort.take_reserve(run)
-        # Skip validating the objectives if the generator lacks the Python libraries, as it may in check mode.
-        if (settings["objectives_file"] or run.scenario["objectives"]) and run.has_libraries:
-            require_success(host.call("judge", run.judge_arguments), phase="judge")
+        try:
+            run.select_objectives()
+        except ObjectiveError as error:
+            raise StageError(str(error), phase="judge") from error
         if settings["resume"]:
             state.resumed = require_success(host.call("_resume", _resume_arguments(run))).get("phases") or {}
             _check_resumed_services_file(run)

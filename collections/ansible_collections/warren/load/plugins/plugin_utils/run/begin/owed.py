@@ -5,22 +5,19 @@
 
 from __future__ import annotations
 
-import typing as t
 from collections.abc import Iterator
 
 from ....module_utils.judge import per_step
-from ....module_utils.judge.rows import ValidObjective, parse_rows
 from ...explain.families.owed import required_objectives
 from ...explain.families.planned import Readable, ReadableShare, path_of
 from ...results.model import Owed
 from ..end.collected_measurements import CollectedMeasurements
-from ..run import Run, merge_objectives
-from ..state import Result
+from ..run import Run
 
 
 def verdicts(run: Run) -> list[Owed]:
     """Return the verdicts that the run owes. Raises ObjectiveError."""
-    rows = _applicable_objectives(run)
+    rows = run.select_objectives().rows
     # A built-in objective's rule no longer applies if the user has changed its `path` or its `promised`.
     built_in = {(row["id"], row["path"], row.get("promised", "")): row for row in run.built_in_objectives}
     originals = (built_in.get((row.id, row.path, row.promised)) for row in rows)
@@ -61,17 +58,10 @@ def _churn(run: Run) -> Iterator[Owed]:
 def warnings(run: Run) -> Iterator[str]:
     """Yield a warning for each of the user's own objectives that no step measures."""
     built_in_ids = {row["id"] for row in run.built_in_objectives}
-    for row in _applicable_objectives(run):
+    for row in run.select_objectives().rows:
         absent_key = next(filter(row.reads, run.schedule.absent_measurements), None)
         if absent_key and not (row.id in built_in_ids or row.disabled or "capacity" in run.schedule.phases):
             yield f"Objective '{row.id}' is not judged: it reads {absent_key}, which no step of this scenario measures."
-
-
-def _applicable_objectives(run: Run) -> list[ValidObjective]:
-    base_rows = t.cast(list[Result], run.judge_arguments["objectives"])
-    rows = parse_rows(merge_objectives(base_rows, run.objective_changes))
-    added_ids = {row.id for row in rows} - {row["id"] for row in base_rows}
-    return per_step.applicable_objectives(rows, run.scenario["judge_as"], run.schedule.absent_measurements, added_ids)
 
 
 def _readable(run: Run) -> Readable:

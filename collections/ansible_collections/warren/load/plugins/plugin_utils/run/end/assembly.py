@@ -11,10 +11,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from ....module_utils.generator.checks.events import read_intact
-from ....module_utils.judge import causes
-from ....module_utils.judge.conclusion import conclude_with_reason
-from ....module_utils.judge.model import Conclusion, Judgement
-from ....module_utils.judge.per_step import unused_id
+from ....module_utils.judge.model import Judgement
 from ....module_utils.records import shapes
 from ....module_utils.records.measurement import require, rows_at, texts_at, tree_at
 from ....module_utils.records.step import StepRecord
@@ -23,14 +20,10 @@ from ....module_utils.text.masking import NOTHING_KNOWN, Secrets
 from ...ansible_glue.shell import split_error
 from ...explain.families import histories
 from ...explain.families.findings import find
-from ...explain.families.owed import enforce
 from ...explain.findings.evidence import FROM_ERROR, Finding
-from ...measure import defects, log_errors
 from ...measure.calls.replay import Entry, Replay
 from ...measure.clocks import Clocks
-from ...measure.containers import failed_starts
 from ...measure.containers.anatomy import anatomy
-from ...measure.processes import cpu_shortage
 from ...report.command import offered
 from ...report.problems import problems, verdict_reason
 from ...results.loader import SCHEMA, parse_timestamp
@@ -39,16 +32,19 @@ from ...results.model import (
     ExampleHistory,
     FindingRow,
     Measurements,
+    Outcome,
     Owed,
     PhaseRow,
     PlanData,
     Results,
+    RunJudgement,
     Timeline,
 )
 from ...results.plain_data import plain
 from ...results.run_folders import run_id
 from ...results.size_limit import truncate_to_fit
 from .timeline import timeline
+from .verdict import Case, Ruling, Setup, judge
 
 # The version of the measurement method. Raise it whenever a value in the results changes its meaning.
 METHOD = 5
@@ -71,13 +67,14 @@ class ReportOptions(t.TypedDict):
     plan: PlanData
     measurements: Measurements
     audit: Audit
-    judgement: JudgeResult | None
+    judgement: t.NotRequired[JudgeResult | None]
     findings: list[str]
     records: Mapping[str, StepRecord]
     files: t.NotRequired[list[str]]
     results_dir: t.NotRequired[str]
     work_dir: t.NotRequired[str | None]
     _print: t.NotRequired[bool]
+    _verdict: t.NotRequired[RunJudgement | None]
     _lives: t.NotRequired[dict[str, Entry] | None]
 
 
@@ -87,19 +84,9 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN, journal: 
     The run's ``journal`` provides the histories.
     """
     run, started, duration = _describe_run(options)
-    measurements = dict(options["measurements"])
-    known_defects = defects.observe(measurements, options["environment"], options["marks"])
-    measurements["defects"] = known_defects
-    if resources := log_errors.attributed(measurements, texts_at(run, "fixed")):
-        measurements["resources"] = resources
-    judgements = _judgements(options, measurements)
-    defect_rows = defects.judge(known_defects, texts_at(run, "fixed"))
-    used_ids = {row["id"] for row in judgements}
-    for row in defect_rows:
-        row["id"] = unused_id(row["id"], used_ids)
-    conclusion, reason = _conclude(options, measurements, judgements, defect_rows)
-    objectives = [*judgements, *defect_rows]
-    histories_by_id = _histories(objectives, measurements, journal, options.get("_lives") or {})
+    outcome, judgement = _ruling(options)
+    measurements = dict(outcome["measurements"])
+    histories_by_id = _histories(judgement["objectives"], measurements, journal, options.get("_lives") or {})
     steps = anatomy(measurements, run, options["environment"])
     unmasked = {
         "schema": SCHEMA,
@@ -113,14 +100,14 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN, journal: 
         **({"anatomy": steps} if steps else {}),
         **({"histories": histories_by_id} if histories_by_id else {}),
         "findings": [],
-        "judgement": {**conclusion, "reason": reason, "objectives": objectives},
+        "judgement": judgement,
         "files": list(options.get("files") or []),
     }
     document = shapes.load(Results, plain(unmasked, secrets=secrets))
     findings = _findings(document, duration, options["findings"], secrets)
     document["findings"] = findings
     if reason := verdict_reason(document, problems(document, list(map(Finding.from_row, findings)))):
-        document["judgement"].update({"reason": reason, "summary": f"{conclusion['verdict']}: {reason}"})
+        document["judgement"].update({"reason": reason, "summary": f"{judgement['verdict']}: {reason}"})
     return truncate_to_fit(document)
 
 
@@ -144,44 +131,33 @@ def _describe_run(options: ReportOptions) -> tuple[dict[str, object], datetime.d
     return run, started, duration
 
 
-def _judgements(options: ReportOptions, measurements: Measurements) -> list[Judgement]:
-    """Return the judged objectives, checked against the verdicts that the plan owes."""
-    judge_result = options["judgement"] or {}
-    judgements = judge_result.get("judgements", [])
-    if not judgements:
-        return judgements
-    owed = t.cast(list[Owed], rows_at(options["plan"], "owed"))
-    return enforce(owed, judgements, measurements)
+def _ruling(options: ReportOptions) -> Ruling:
+    """Return the verdict that the caller has reached, or else finish what the `judge` module began."""
+    outcome = Outcome(
+        measurements=options["measurements"], audit=options["audit"], phases=options["phases"], problems=[]
+    )
+    if judgement := options.get("_verdict"):
+        return Ruling(outcome, judgement)
+    judge_result = options.get("judgement") or {}
+    return judge(
+        Case(
+            outcome,
+            judge_result.get("judgements", []),
+            owed=t.cast(list[Owed], rows_at(options["plan"], "owed")),
+            setup=Setup(options["environment"], options["marks"], texts_at(options["run"], "fixed")),
+            why_unjudged=" ".join(str(judge_result.get("msg") or "").split()),
+        )
+    )
 
 
-def _conclude(
-    options: ReportOptions, measurements: Measurements, judgements: list[Judgement], defect_rows: list[Judgement]
-) -> tuple[Conclusion, str]:
-    """Return the run's verdict and the reason for it."""
-    # An absent defect must not pass a run in which no objective passed.
-    any_passed = any(row["verdict"] == "pass" for row in judgements)
-    deciding_defects = [row for row in defect_rows if any_passed or row["failing"]]
-    deciding_rows = [*judgements, *deciding_defects]
-    failed_phases = _failed_phases(options["phases"], measurements, judgements)
-    leading_objective = failed_starts.leading_objective(measurements)
-    judge_result = options["judgement"] or {}
-    judge_error = " ".join(str(judge_result.get("msg") or "").split())
-    if not (judge_error or failed_phases):
-        judge_error = "the run ended before its objectives could be judged"
-    return conclude_with_reason(deciding_rows, options["audit"], failed_phases, judge_error, leading_objective)
-
-
-def _failed_phases(phases: list[PhaseRow], measurements: Measurements, judgements: list[Judgement]) -> list[str]:
-    """Return the names of the phases whose failure is an error of the run."""
-    # If a phase timed out for lack of CPU, its objective is already marked invalid, so do not report an error too.
-    invalid_families = {causes.family(entry) for entry in judgements if entry["verdict"] == "invalid"}
-    starved_phases = cpu_shortage.shortages_by_phase(measurements)
-    return [
-        str(phase.get("name"))
-        for phase in phases
-        if phase.get("status") == "failed"
-        and not (phase.get("name") in starved_phases and causes.phase_family(phase) in invalid_families)
-    ]
+def with_failed_report(options: ReportOptions, error: str) -> ReportOptions:
+    """Return the options for a run whose report could not be written. assemble() concludes such a run anew."""
+    phases = [phase for phase in options["phases"] if phase.get("name") != "report"]
+    phases.append({"name": "report", "status": "failed", "duration": None, "error": error})
+    if not (verdict := options.get("_verdict")):
+        return {**options, "phases": phases}
+    judgements = [row for row in verdict["objectives"] if "defect" not in row]
+    return {**options, "phases": phases, "judgement": {"judgements": judgements}, "_verdict": None}
 
 
 def _findings(document: Results, duration: float | None, notes: list[str], secrets: Secrets) -> list[FindingRow]:

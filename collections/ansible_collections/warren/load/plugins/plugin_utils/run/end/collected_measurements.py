@@ -16,7 +16,7 @@ from ...measure.containers import fleet_stats
 from ...measure.processes import process_figures
 from ...phases import PHASES
 from ...phases.folding import Observations
-from ...results import model
+from ...results.model import Outcome
 from .. import abort
 from ..begin import builds
 from ..load import faults
@@ -152,8 +152,7 @@ class CollectedMeasurements:
         return [name for name in ready if name not in excused | fleet.difference(self._run.worker_names)]
 
     @cached
-    def folded(self) -> model.Outcome:
-        """The steps' combined results: measurements, the generator's self-check, each phase's status, and problems."""
+    def recorded(self) -> fold.Recorded:
         run, state = self._run, self._state
         observations = Observations(
             resources=self.resources,
@@ -183,12 +182,15 @@ class CollectedMeasurements:
         failures = run.failures
         if start := start_blame.measurement(run):  # the errors' advice is for a cluster of the user's
             failures |= {phase: f"{start['text']}." for phase in start_blame.PHASES if phase in failures}
-        folded = fold.fold(run.scenario["steps"], self.records, failures, observations)
-        folded["measurements"] |= {"start": start} if start else {}
-        folded["measurements"] |= node_starts.measurements(run) | container_trial.measurements(run)
-        return folded
+        start_up = ({"start": start} if start else {}) | node_starts.measurements(run)
+        start_up |= container_trial.measurements(run)
+        return fold.Recorded(run.scenario["steps"], self.records, failures, observations, start_up)
 
     @cached
+    def folded(self) -> Outcome:
+        return self.recorded.measure()
+
+    @property
     def measurements(self) -> Result:
         return self.folded["measurements"]
 
@@ -212,13 +214,13 @@ class CollectedMeasurements:
         restored, error = self._state.restores, run.variables.first_set("bring_up_trouble")
         return run_notes.restore_notes(faults.killed(run), run.fault["role"], restored, error, run.settings["ours"])
 
-    @cached
-    def findings(self) -> list[str]:
+    def findings(self, problems: list[str]) -> list[str]:
+        """Return the notes on the run, with the ``problems`` that its steps reported."""
         candidates = [
             *run_notes.resume_notes(self._run),
             *self._state.preflight.get("findings", []),
             self._run.variables.get("load_lock", {}).get("note"),
-            *self.folded["problems"],
+            *problems,
             *self.records.get(RELEASE, {}).get("problems", []),
             self._state.profiles.get("msg"),
             *self.fault_notes,

@@ -6,12 +6,16 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import datetime
 import typing as t
+from collections.abc import Iterable, Iterator
 
-from ....module_utils.judge.rows import FAILED_START
+from ....module_utils.judge.judging import Objectives
+from ....module_utils.judge.rows import FAILED_START, ObjectiveError, load_rows
 from ....module_utils.records.run_names import seed_of
 from ....module_utils.text.units import truncate_list
+from ...display.bugs import BUGS, bug_message
 from ...phases import PHASES
 from .. import abort
 from ..begin.prepare import identity_of
@@ -22,6 +26,7 @@ from ..stage_host import StageError, StageHost, require_success
 from ..state import Result, Written
 from . import log_keeping
 from .collected_measurements import CollectedMeasurements
+from .verdict import Case, Ruling, Setup, judge
 
 MAX_HOST_ERRORS = 3  # the maximum number of hosts whose errors from stopping the nodes are quoted
 
@@ -48,35 +53,64 @@ def conclude(run: Run, host: StageHost) -> Result | None:
     if run.settings["profile"]:
         state.profiles = host.call("_profile_report", _profile_arguments(run))
     lost_hosts.find(run, host)
-    outcome = CollectedMeasurements(run)
-    if state.plan or "start" in outcome.measurements:
-        arguments = {
-            **(run.judge_arguments if state.plan else _start_objectives(run, outcome)),
-            "measurements": outcome.measurements,
-            "audit": outcome.folded["audit"],
-            "scale": run.settings["scale"],
-            "fail_at": run.settings["fail_at"],
-            "marks": run.marks,
-        }
-        with contextlib.suppress(StageError), run.phase("judge"):  # the report shows the judge's error, if any
-            state.judgement = host.call("judge", arguments)
-            require_success(state.judgement)
     state.written = None
-    _report(run, host, outcome)
+    _report(run, host)
     log_hosts = log_keeping.choose(run)
     return {"hosts": log_hosts} if log_hosts else None
 
 
 def report_logs(run: Run, host: StageHost) -> None:
     """Write the results again, now that their folder has the nodes' logs."""
-    _report(run, host, CollectedMeasurements(run))
+    _report(run, host)
 
 
-def _start_objectives(run: Run, outcome: CollectedMeasurements) -> dict[str, object]:
-    """Return the arguments with which the `judge` module judges only the cluster's start."""
-    measured = {f"start.{name}" for name in outcome.measurements["start"]}
+def _judge(run: Run, collected: CollectedMeasurements, environment: dict[str, object]) -> Ruling:
+    """Judge the run. If that fails, the ruling says why, so that the measurements are still written."""
+    plan, recorded = run.state.plan, collected.recorded
+    case = Case(recorded, setup=Setup(environment, run.marks, run.settings["judged_fixed"]))
+    if not (plan or "start" in recorded.start_up):
+        return judge(case)
+    try:
+        with run.phase("judge"), _as_stage_error():
+            objectives = run.select_objectives() if plan else _start_objectives(run, recorded.start_up["start"])
+            ruling = judge(dataclasses.replace(case, objectives=objectives, owed=plan.get("owed", []) if plan else []))
+    except StageError as error:
+        return judge(dataclasses.replace(case, why_unjudged=str(error)))
+    run.state.judgement = ruling.judgement
+    return ruling
+
+
+@contextlib.contextmanager
+def _as_stage_error() -> Iterator[None]:
+    try:
+        yield
+    except ObjectiveError as error:  # the user's file has changed since the run began
+        raise StageError(str(error)) from error
+    except BUGS as error:
+        raise StageError(bug_message(error)) from error
+
+
+def _start_objectives(run: Run, start: Iterable[str]) -> Objectives:
+    """Return the objectives of a run whose cluster did not come up. ``start`` names what was measured of that."""
+    measured = {f"start.{name}" for name in start}
     rows = [row for row in run.objectives if FAILED_START in row.get("scenarios", ()) and row["path"] in measured]
-    return run.judge_arguments | {"objectives": [row | {"scenarios": []} for row in rows], "changes": None}
+    return Objectives(load_rows(rows), run.settings["scale"], FAILED_START, run.settings["fail_at"], run.marks)
+
+
+def _environment(run: Run, collected: CollectedMeasurements) -> dict[str, object]:
+    settings, preflight = run.settings, run.state.preflight
+    return {
+        "program": collected.program,
+        "hosts": run.tested["hosts"],
+        "managers": preflight.get("managers", []),
+        "security": preflight.get("security", ""),
+        "workers_ready": len(preflight.get("workers_ready", [])),
+        "hollow_workers": max(run.workers.hollow, settings["hollow_workers"] + len(settings["hollow_hosts"])),
+        "generator": run.host,
+        **({"generators": run.generators} if len(run.generators) > 1 else {}),
+        "costs": run.costs,
+        "clock_factor": settings["clock_factor"],
+    }
 
 
 def _profile_arguments(run: Run) -> dict[str, object]:
@@ -102,8 +136,11 @@ def _profile_arguments(run: Run) -> dict[str, object]:
     }
 
 
-def _report(run: Run, host: StageHost, outcome: CollectedMeasurements) -> None:
-    """Write the results with the `report` module, and store its summary for printing. Raises StageError."""
+def _report(run: Run, host: StageHost) -> None:
+    """Judge the run, write its results with the `report` module, and store the summary. Raises StageError."""
+    collected = CollectedMeasurements(run)
+    environment = _environment(run, collected)
+    outcome, judgement = _judge(run, collected, environment)
     state, settings, preflight = run.state, run.settings, run.state.preflight
     checked, earlier_write = state.checked, state.written
     file_notes = earlier_write["file_notes"] if earlier_write else []
@@ -124,7 +161,7 @@ def _report(run: Run, host: StageHost, outcome: CollectedMeasurements) -> None:
             "started": state.started,
             "finished": datetime.datetime.now(datetime.UTC).isoformat(),
             "fail_at": settings["fail_at"],
-            "seed": outcome.measurements.get("latency", {}).get("seed", seed_of(run.id, settings["seed"])),
+            "seed": outcome["measurements"].get("latency", {}).get("seed", seed_of(run.id, settings["seed"])),
             "fixed": settings["judged_fixed"],
             "keep": settings["keep"],
             "profiling": settings["profile"],
@@ -132,28 +169,17 @@ def _report(run: Run, host: StageHost, outcome: CollectedMeasurements) -> None:
             **({"explicit_defaults": explicit} if checked and (explicit := checked.get("explicit_defaults")) else {}),
             **({"groups": checked["groups"]} if checked and "groups" in checked else {}),
         },
-        "environment": {
-            "program": outcome.program,
-            "hosts": run.tested["hosts"],
-            "managers": preflight.get("managers", []),
-            "security": preflight.get("security", ""),
-            "workers_ready": len(preflight.get("workers_ready", [])),
-            "hollow_workers": max(run.workers.hollow, settings["hollow_workers"] + len(settings["hollow_hosts"])),
-            "generator": run.host,
-            **({"generators": run.generators} if len(run.generators) > 1 else {}),
-            "costs": run.costs,
-            "clock_factor": settings["clock_factor"],
-        },
-        "measurements": outcome.measurements,
-        "audit": outcome.folded["audit"],
-        "phases": outcome.folded["phases"],
-        "judgement": state.judgement,
+        "environment": environment,
+        "measurements": outcome["measurements"],
+        "audit": outcome["audit"],
+        "phases": outcome["phases"],
         "marks": run.marks,
         "plan": state.plan or {},
-        "records": outcome.step_records,
-        "findings": [*outcome.findings, *file_notes, *log_keeping.notes(run)],
+        "records": collected.step_records,
+        "findings": [*collected.findings(outcome["problems"]), *file_notes, *log_keeping.notes(run)],
+        "_verdict": judgement,
         "_print": False,
-        "_lives": outcome.lives if any(row.get("failing") for row in state.judgement.get("judgements", ())) else None,
+        "_lives": collected.lives if any(row.get("failing") for row in judgement["objectives"]) else None,
     }
     with run.phase("report"):
         report = host.call("report", arguments)
@@ -196,7 +222,7 @@ def finish(run: Run, host: StageHost) -> None:
     written = run.state.written
     try:
         if written and "results_path" in run.state.report and written["failures"] != _failures(run):
-            _report(run, host, CollectedMeasurements(run))
+            _report(run, host)
     finally:
         _print_summary(run, host)
 
@@ -217,7 +243,7 @@ def _with_item_error(run: Run, host: str, error: str) -> str:
 
 
 def verdict(run: Run) -> Verdict:
-    report, judgement = run.state.report, run.state.judgement
+    report = run.state.report
     green, written = bool(report.get("green")), run.state.written
     full_disk_message = abort.message(run) if abort.record(run) else ""
     errors_recorded = written and written["failures"] == run.failures
@@ -230,9 +256,5 @@ def verdict(run: Run) -> Verdict:
         },
         "fails": bool(run.errors) if run.check_mode else not green,
         "summarised": bool(written and written["printed"] and errors_recorded),
-        "reason": run.first_error
-        or report.get("summary")
-        or full_disk_message
-        or judgement.get("msg")
-        or "The run ended without a verdict.",
+        "reason": run.first_error or report.get("summary") or full_disk_message or "The run ended without a verdict.",
     }

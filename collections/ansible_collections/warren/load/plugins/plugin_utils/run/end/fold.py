@@ -50,6 +50,22 @@ _NO_TIMED_CALLS: Measurements = {
 }
 
 
+@dataclasses.dataclass(frozen=True)
+class Recorded:
+    """What a run has recorded: the arguments of fold(), and the measurements of the cluster's start."""
+
+    steps: Sequence[StepOutline]
+    records: Mapping[str, StepRecord]
+    broken: Mapping[str, str]
+    observations: Observations | None = None
+    start_up: Measurements = dataclasses.field(default_factory=Measurements)
+
+    def measure(self) -> Outcome:
+        outcome = fold(self.steps, self.records, self.broken, self.observations)
+        outcome["measurements"] |= self.start_up
+        return outcome
+
+
 def fold(
     steps: Sequence[StepOutline],
     records: Mapping[str, StepRecord],

@@ -32,7 +32,8 @@ from ...results.results_error import ResultsError, damaged
 from ...results.run_folders import prepare, write
 from .assembly import ReportOptions
 from .begun_migration import migrate
-from .fold import fold
+from .fold import Recorded
+from .verdict import Case, Setup, judge
 
 BEGUN = "begun.json"
 JOURNAL = "samples/journal.jsonl"
@@ -152,15 +153,22 @@ def options(folder: Path) -> ReportOptions:
     kill_message = f"the run was killed in phase {step['id']}"
     if status.get("phase") == step["phase"] and step["key"] in start_indexes:
         kill_message += f"; last progress: {status.get('text')}"
-    folded = fold(steps, records, {step["id"]: kill_message})
+    marks = begun_file.get("marks") or []
+    folded, verdict = judge(
+        Case(
+            Recorded(steps, records, {step["id"]: kill_message}),
+            setup=Setup({}, marks, fixed=()),
+            why_unjudged="the run was killed, so its measurements are incomplete",
+        )
+    )
     return {
         "run": {**run, "finished": last_activity_at, "incomplete": kill_message},
         "measurements": folded["measurements"],
         "audit": folded["audit"],
         "phases": folded["phases"],
-        "judgement": {"msg": "the run was killed, so its measurements are incomplete"},
+        "_verdict": verdict,
         "environment": {},
-        "marks": begun_file.get("marks") or [],
+        "marks": marks,
         "plan": begun_file.get("plan") or {},
         "findings": folded["problems"],
         "records": records,

@@ -60,7 +60,7 @@ def test_the_modules_of_a_run_and_their_order(run):
     assert tasks.load_test().errors == []
     assert modules(tasks) == [
         *("host_info", "sampler", "preflight", "create", "await_containers", "audit_writes", "cleanup"),
-        *("sampler", "judge", "report", "_run_lock"),
+        *("sampler", "report", "_run_lock"),
     ]
     assert tasks.host.results["run"]["id"] == RUN_ID
     assert list(tasks.host.called("report")[0]["records"]) == ["create", "await", "audit_writes"]
@@ -92,7 +92,8 @@ def test_a_cluster_that_did_not_start_gets_results_that_say_so(run):
     tasks = Tasks(run(MODULES, {"bring_up_trouble": "The port is in use."}))
     tasks.load_test()
     assert statuses(tasks)["bring-up"] == "The port is in use."
-    assert not {"preflight", "create", "cleanup", "judge"} & set(modules(tasks))
+    assert not {"preflight", "create", "cleanup"} & set(modules(tasks))
+    assert "judge" not in tasks.run().state.phases
 
 
 @pytest.mark.parametrize(
@@ -131,13 +132,14 @@ def test_a_second_error_of_a_phase_does_not_replace_the_first(run):
     assert made.failures == {"cleanup": "First. Second."}
 
 
-def test_the_results_are_written_if_the_judge_fails(run):
+def test_the_results_are_written_if_the_judge_fails(run, monkeypatch):
     tasks = Tasks(run(MODULES))
-    tasks.host.answers["judge"] = failure("The generator is gone.")
+    monkeypatch.setattr(conclude.Objectives, "judge", lambda *_arguments: 1 / 0)
+    monkeypatch.setattr(conclude, "bug_message", str)
     made = tasks.load_test()
     assert conclude.verdict(made)["fails"]
-    assert "The generator is gone" in tasks.host.results["judgement"]["summary"]
-    assert made.state.phases["judge"]["error"] == "The generator is gone."
+    assert "division by zero" in tasks.host.results["judgement"]["summary"]
+    assert made.state.phases["judge"]["error"] == "division by zero"
 
 
 def test_the_first_error_is_the_reason(run):
@@ -180,6 +182,7 @@ def test_a_wrong_objective_refuses_the_run(run, tmp_path):
     tasks = Tasks(run(MODULES, objectives_file=str(tmp_path / "objectives.yml")))
     assert not tasks("check")
     assert "there is no 'faild' in the measurements (did you mean 'failed'?)." in tasks("begin")["msg"]
+    assert tasks.host.calls == []
 
 
 @pytest.mark.parametrize(
@@ -381,7 +384,7 @@ def test_a_failed_check_of_kept_services_breaks_the_run(run):
 def test_the_problems_of_the_check_of_kept_services_are_reported(run):
     tasks = Tasks(run(MODULES, keep=True))
     tasks.host.answers["cleanup"] = {"measurements": {}, "problems": ["not checked"]}
-    assert "not checked" in CollectedMeasurements(tasks.load_test()).findings
+    assert "not checked" in CollectedMeasurements(tasks.load_test()).findings([])
 
 
 @pytest.mark.parametrize(("late", "summarised"), [((), True), (("report",), False), (("",), False)])
