@@ -9,9 +9,8 @@ import typing as t
 
 from ...module_utils.api.known_defects import DEFECTS, SEEN
 from ...module_utils.judge import cause_evidence, causes
-from ...module_utils.judge.conclusion import conclude_with_reason
 from ...module_utils.records.measurement import text_at, texts_at, tree_at
-from ..measure.containers.failed_starts import leading_objective
+from ..run.end.verdict import judge_again
 
 if t.TYPE_CHECKING:
     from ...module_utils.judge.model import Judgement
@@ -51,18 +50,15 @@ def excuse(document: Results) -> Excused:
     ]
     if not misses or document["run"].get("incomplete"):
         return Excused(document, [], defects)
-    conclusion, reason = conclude_with_reason(
-        unexcused, document.get("audit"), unexplained_phases, "", leading_objective(measurements)
-    )
+    explained_phases = set(failed_phases).difference(unexplained_phases)
+    judgement = judge_again(document, [row["id"] for row, _defect in misses], explained_phases)
     unexcused_objectives = set(map(cause_evidence.objective_id, unexcused))
     excused_objectives = {cause_evidence.objective_id(row) for row, _defect in misses} - unexcused_objectives
     findings = [
         finding
         for finding in document["findings"]
-        if finding.get("objective") not in excused_objectives
-        and finding.get("phase") not in set(failed_phases).difference(unexplained_phases)
+        if finding.get("objective") not in excused_objectives and finding.get("phase") not in explained_phases
     ]
-    judgement = {**document["judgement"], **conclusion, "reason": reason, "objectives": unexcused}
     return Excused(t.cast("Results", {**document, "judgement": judgement, "findings": findings}), misses, defects)
 
 

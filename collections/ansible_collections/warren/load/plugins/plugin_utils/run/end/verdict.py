@@ -18,7 +18,7 @@ from ...explain.families.owed import enforce
 from ...measure import defects, log_errors
 from ...measure.containers.failed_starts import leading_objective
 from ...measure.processes import cpu_shortage
-from ...results.model import Measurements, Outcome, Owed, RunJudgement
+from ...results.model import Measurements, Outcome, Owed, Results, RunJudgement
 from .fold import Recorded
 
 
@@ -74,6 +74,14 @@ def judge(case: Case) -> Ruling:
     return Ruling(outcome, {**conclusion, "reason": reason, "objectives": judgements})
 
 
+def judge_again(document: Results, excused_misses: Collection[str], excused_phases: Collection[str]) -> RunJudgement:
+    """Return the judgement on a stored run without some of its misses and failed phases."""
+    measurements, audit, phases = document["measurements"], document.get("audit", {}), document["run"]["phases"]
+    stored = Outcome(measurements=measurements, audit=audit, phases=phases, problems=[])
+    objectives = document["judgement"]["objectives"]
+    return judge(Case(stored, objectives, excused_misses=excused_misses, excused_phases=excused_phases)).judgement
+
+
 def _with_known_defects(outcome: Outcome, setup: Setup) -> Outcome:
     """Add what the run saw of each known defect, and which logged errors those explain."""
     measurements = dict(outcome["measurements"])
@@ -107,4 +115,4 @@ def _unexplained_phases(outcome: Outcome, judgements: Sequence[Judgement]) -> li
 def _deciding(judgements: Sequence[Judgement]) -> list[Judgement]:
     """Return the judgements that count. An absent defect must not pass a run in which no objective passed."""
     any_passed = any(row["verdict"] == "pass" for row in judgements if "defect" not in row)
-    return [row for row in judgements if any_passed or "defect" not in row or row["failing"]]
+    return [row for row in judgements if any_passed or "defect" not in row or row["verdict"] == "fail"]
