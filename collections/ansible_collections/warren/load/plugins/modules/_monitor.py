@@ -60,7 +60,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 }
 
 
-def _reply(call: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
+def _reply(call: dict[str, t.Any], check_mode: bool) -> dict[str, object]:
     module = MODULES[call["module"]]
     checked = ArgumentSpecValidator(module.ARGUMENTS, required_if=module.REQUIRED_IF).validate(call["arguments"])
     if checked.error_messages:

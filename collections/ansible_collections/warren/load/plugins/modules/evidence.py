@@ -78,6 +78,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.node.inspection import diagnostics
+from ..module_utils.node.processes.targets import Target
 from ..module_utils.text import untrusted
 
 ARGUMENTS: dict[str, dict[str, object]] = {
@@ -93,8 +94,9 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     params = module.params
-    processes, log_age = params["processes"], params["_log_age"]
+    log_age = params["_log_age"]
     try:
+        processes = [Target(**{key: raw[key] for key in raw if key != "version"}) for raw in params["processes"]]
         evidence = None if log_age else diagnostics.inspect_host(processes, params["path"], params["_cluster"])
         result: dict[str, t.Any] = {"changed": False, "seen": evidence or {}}
         if params["fetch_to"] and not module.check_mode:

@@ -33,7 +33,7 @@ from ansible_collections.warren.load.plugins.module_utils.judge.judging import j
 from ansible_collections.warren.load.plugins.module_utils.judge.rows import ValidObjective, load_rows
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.process_rows import row_from_samples
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.resource_sampling import Target
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.row_types import MEGABYTE
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.row_figures import MEGABYTE
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.series_files import ProcessSeries
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import rate_number, summary
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.findings import find

@@ -23,6 +23,7 @@ PROGRAM = f"echo 'Scheduler error: before'; mkfifo /run/{UNIT}; exec cat <>/run/
 LOOK = """
 import json, subprocess, sys, tarfile, tempfile, time
 from ansible_collections.warren.load.plugins.module_utils.node.inspection import diagnostics
+from ansible_collections.warren.load.plugins.module_utils.node.processes.targets import Target
 from ansible_collections.warren.load.plugins.module_utils.node.system import journald
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import heartbeat_errors, log_lines
 
@@ -47,7 +48,7 @@ assert earlier.first["error"] == "Scheduler error: before"
 say("Scheduler error: one", "2026-11-23T15:12:05Z WRN slow")
 subprocess.run(["journalctl", "--rotate"], check=True)
 say("API server error: bind: address already in use")
-(row,) = diagnostics.inspect_host([{"name": "manager-1", "kind": "manager", "pid": pid}], "/")["processes"]
+(row,) = diagnostics.inspect_host([Target("manager-1", pid=pid)], "/")["processes"]
 with tempfile.NamedTemporaryFile() as archive:
     diagnostics.pack([], {"processes": [row]}, archive.name, only_logs=True)
     packed = tarfile.open(archive.name).extractfile("manager-1.log").read().decode()

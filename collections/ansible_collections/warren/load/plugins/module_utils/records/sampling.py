@@ -84,21 +84,21 @@ class WorkerLog(Record):
 class SamplerResult(HostReply):
     """Everything that one host's sampler reports at the end of a run."""
 
-    rows: Sequence[ProcessRow] = ABSENT
+    rows: list[ProcessRow] = ABSENT
     containerd: Watch = ABSENT
     sampler: SamplerRow = ABSENT
-    unavailable: Sequence[str] = ABSENT
-    not_found: Sequence[NotFound] = ABSENT
+    unavailable: list[str] = ABSENT
+    not_found: list[NotFound] = ABSENT
     unreadable: Sequence[Unreadable] = ABSENT
     files: Sequence[str] = ABSENT
     captures: str = ABSENT
     capture_errors: Sequence[str] = ABSENT
     hollow: Sequence[HollowStats] = ABSENT
-    _in_manager: Sequence[str] = ABSENT  # the workers that run inside a manager
+    _in_manager: list[str] = ABSENT  # the workers that run inside a manager
     _stops: Mapping[str, Optional[float]] = ABSENT  # of retired containers on hollow workers; None if one still runs
     _exits: Mapping[str, tuple[str, float]] = ABSENT  # the node and time, by container that ended on a hollow worker
     _missed_heartbeats: Mapping[str, Sequence[float]] = ABSENT  # their times, for each node in _exits
-    _worker_logs: Sequence[WorkerLog] = ABSENT
+    _worker_logs: list[WorkerLog] = ABSENT
     # The controller adds these.
     started: bool = ABSENT  # whether the sampler ever ran
     fetched: Sequence[str] = ABSENT

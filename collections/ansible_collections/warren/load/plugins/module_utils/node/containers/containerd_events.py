@@ -14,8 +14,9 @@ import sys
 import threading
 import time
 from collections.abc import Callable, Iterable
-from typing import Any, TypedDict
+from dataclasses import dataclass
 
+from ...records.sampling import Silence, Watch
 from ...text import csv_cells
 from . import containerd
 
@@ -44,13 +45,12 @@ _ZERO_TIMES = ("0001-01-01T00:00:00Z", {"seconds": -62135596800})
 _NO_EVENT = (0.0, "", "", "")
 
 
-class ContainerLifetimes(TypedDict):
-    """When each container started and ended, and when containerd was down, as parsed from the recorded events."""
-
-    since: float | None
-    until: float | None
-    silent: list[list[float | str | None]]
-    lives: list[list[Any]]
+@dataclass
+class _Life:
+    start: float | None = None
+    end: float | None = None
+    code: int | None = None
+    out_of_memory: bool = False
 
 
 class EventRecorder(threading.Thread):
@@ -177,25 +177,16 @@ class EventRecorder(threading.Thread):
                 self._write(f"{timestamp:.3f},full,,\n")
 
 
-def parse_lifetimes(
-    lines: Iterable[str], on_unreadable: Callable[[str, str], None] | None = None
-) -> ContainerLifetimes:
+def parse_lifetimes(lines: Iterable[str], on_unreadable: Callable[[str, str], None] | None = None) -> Watch:
     """Parse the recorded events into container lifetimes and containerd outages. Times are Unix seconds.
 
     The callback ``on_unreadable`` receives the source and text of each record that cannot be parsed.
-
-    Returns a dict with these keys:
-        since: When the recording began.
-        until: When the recording stopped early, or None if it did not.
-        silent: The outages of containerd, as (start, end, reason). The end is None if containerd never recovered.
-        lives: One (container id, start, end, exit code, ran out of memory) per container. Values that were not
-            observed are None, so a running container has no end.
     """
     report = on_unreadable or (lambda _source, _record: None)
     since: float | None = None
     until: float | None = None
-    outages: list[list[float | str | None]] = []
-    lifetimes: dict[str, list[Any]] = {}
+    outages: list[Silence] = []
+    lifetimes: dict[str, _Life] = {}
     for line in lines:
         match = _WATCH_LINE.fullmatch(line.rstrip("\n"))
         if match is None:
@@ -209,29 +200,25 @@ def parse_lifetimes(
         elif event == "full":
             until = timestamp
         elif event == "silent":
-            outages.append([timestamp, None, value])
+            outages.append((timestamp, None, value))
         elif event == "answers" and outages:
-            outages[-1][1] = timestamp
+            began, _end, reason = outages[-1]
+            outages[-1] = began, timestamp, reason
         elif container:
-            # The fields are: 0 id, 1 start, 2 end, 3 exit code, 4 ran out of memory.
-            lifetime = lifetimes.setdefault(container, [container, None, None, None, False])
+            life = lifetimes.setdefault(container, _Life())
             if event == "start":
-                lifetime[1] = timestamp
-                if lifetime[3] is None:
+                life.start = timestamp
+                if life.code is None:
                     # Clear the end time: the container was listed as stopped only because it had not started yet.
-                    lifetime[2] = None
+                    life.end = None
             elif event == "exit":
-                lifetime[2], lifetime[3] = timestamp, int(value)
+                life.end, life.code = timestamp, int(value)
             elif event == "oom":
-                lifetime[4] = True
-            elif (
-                event == "seen"
-                and value == containerd.STOPPED
-                and lifetime[2] is None
-                and timestamp > (lifetime[1] or 0.0)
-            ):
-                lifetime[2] = timestamp  # the exit time is unknown, so use the time of the listing as an upper bound
-    return {"since": since, "until": until, "silent": outages, "lives": list(lifetimes.values())}
+                life.out_of_memory = True
+            elif event == "seen" and value == containerd.STOPPED and life.end is None and timestamp > (life.start or 0):
+                life.end = timestamp  # the exit time is unknown, so use the time of the listing as an upper bound
+    lives = [(name, life.start, life.end, life.code, life.out_of_memory) for name, life in lifetimes.items()]
+    return Watch(since=since, until=until, silent=outages, lives=lives)
 
 
 def parse_event_line(line: str) -> tuple[float, str, str, str]:

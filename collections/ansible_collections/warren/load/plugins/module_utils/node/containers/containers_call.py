@@ -11,12 +11,9 @@ import time
 import typing as t
 
 from ...records.container_ids import ids_by_run
+from ...records.sampling import Removal
 from ...records.unreadable import UnreadableTally
 from . import containerd, containers
-
-if t.TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
 
 ARGUMENTS: dict[str, dict[str, object]] = {
     "runs_dir": {"type": "path"},
@@ -44,23 +41,13 @@ class _Params(t.TypedDict):
     known: list[str] | None
     orphans: bool
     patience: float
+    _try: str | None
     _strays: dict[str, list[str]] | None
     _overdue: list[str]
+    _sockets: list[str]
 
 
-class _Result(t.TypedDict):
-    changed: bool
-    running: int  # those of ``ids`` that still ran after the wait for Warren
-    stopped: int  # those that had exited, but still had a task, a shim or a snapshot
-    left: int  # those that remain after the call
-    orphans: dict[str, str]  # the state of each container that is in neither ``ids`` nor ``known``
-    orphans_left: int
-    silent: str  # why containerd does not answer, or ""
-    unreadable: Sequence[Mapping[str, object]]
-    _running_at: dict[str, float]  # for each container that Warren left running, the Unix time before its removal
-
-
-def clean(params: _Params, check_mode: bool, address: str = "") -> _Result:
+def clean(params: _Params, check_mode: bool, address: str = "") -> Removal:
     """Remove the containers that the options select, and return the module's result. Raises ContainerdError."""
     address = address or containerd.socket_path()
     ids = set(params["ids"])
@@ -86,20 +73,20 @@ def clean(params: _Params, check_mode: bool, address: str = "") -> _Result:
     running_at = {container: time.time() for container, state in leftovers.items() if state == containerd.RUNNING}
     remaining = spared | (to_remove if check_mode else containerd.remove(address, to_remove))
     states = list(leftovers.values())
-    return {
-        "changed": bool(to_remove),
-        "running": states.count(containerd.RUNNING),
-        "stopped": states.count(containerd.STOPPED),
-        "left": sum(container in remaining for container in leftovers),
-        "orphans": orphans,
-        "orphans_left": sum(container in remaining for container in orphans),
-        "silent": "",
-        "unreadable": unreadable.rows(),
-        "_running_at": running_at,
-    }
+    return Removal(
+        changed=bool(to_remove),
+        running=states.count(containerd.RUNNING),
+        stopped=states.count(containerd.STOPPED),
+        left=sum(container in remaining for container in leftovers),
+        orphans=orphans,
+        orphans_left=sum(container in remaining for container in orphans),
+        silent="",
+        unreadable=unreadable.rows(),
+        _running_at=running_at,
+    )
 
 
-def run(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
+def run(params: _Params, check_mode: bool) -> dict[str, object]:
     """Return the module's result."""
     if params["runs_dir"]:
         return {"changed": False, "runs": ids_by_run(params["runs_dir"])}
@@ -107,10 +94,10 @@ def run(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
     return functools.reduce(_combine, (_run_on(address, params, check_mode) for address in sockets))
 
 
-def _combine(first: dict[str, t.Any], second: dict[str, t.Any]) -> dict[str, t.Any]:
+def _combine(first: dict[str, object], second: dict[str, object]) -> dict[str, object]:
     """Combine the results for two containerds on one host."""
 
-    def merge(left: t.Any, right: t.Any) -> object:
+    def merge(left: t.Any, right: t.Any) -> object:  # any two values of one key
         if isinstance(left, str):
             return "; ".join(filter(None, (left, right)))
         return left | right if isinstance(left, (bool, dict)) else left + right
@@ -118,7 +105,7 @@ def _combine(first: dict[str, t.Any], second: dict[str, t.Any]) -> dict[str, t.A
     return first | {key: merge(first[key], value) if key in first else value for key, value in second.items()}
 
 
-def _run_on(address: str, params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
+def _run_on(address: str, params: _Params, check_mode: bool) -> dict[str, object]:
     """Return the module's result for the containerd at ``address``."""
     if params["doing"]:
         try:
@@ -126,12 +113,12 @@ def _run_on(address: str, params: dict[str, t.Any], check_mode: bool) -> dict[st
         except containerd.ContainerdError as error:
             return {"changed": False, "doing": f"containerd does not answer ({error})", "silent": str(error)}
         return {"changed": False, "doing": containerd.describe_progress(progress), "_progress": [progress]}
-    if params.get("_try"):
-        return _try(address, params["_try"], params["patience"])
+    if image := params.get("_try"):
+        return _try(address, image, params["patience"])
     image = params["pull"]
     try:
         if not image:
-            return dict(clean(t.cast("_Params", params), check_mode, address))
+            return clean(params, check_mode, address)
         missing = bool(containerd.missing_images(address, [image]))
         if missing and not check_mode:
             containerd.pull(address, image, params["patience"])
@@ -140,12 +127,13 @@ def _run_on(address: str, params: dict[str, t.Any], check_mode: bool) -> dict[st
             return {"failed": True, "msg": f"The image {image} cannot be pulled: {error}."}
         # Containers keep running while containerd is down, so count their shim processes instead.
         shim_count = len(containers.shim_pids(set(params["ids"])))
-        counts = {"running": shim_count, "stopped": 0, "left": shim_count, "orphans": {}, "orphans_left": 0}
-        return {"changed": False, "silent": str(error), **counts}
+        return Removal(
+            changed=False, silent=str(error), running=shim_count, stopped=0, left=shim_count, orphans={}, orphans_left=0
+        )
     return {"changed": missing, "silent": ""}
 
 
-def _try(address: str, image: str, pull_timeout: float) -> dict[str, t.Any]:
+def _try(address: str, image: str, pull_timeout: float) -> dict[str, object]:
     try:
         is_missing = containerd.missing_images(address, [image])
         if is_missing:

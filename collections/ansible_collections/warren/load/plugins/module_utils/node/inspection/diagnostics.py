@@ -13,7 +13,7 @@ import socket
 import tarfile
 import time
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, TypedDict
+from typing import TYPE_CHECKING, TypedDict
 
 from ...text import untrusted
 from ...text.masking import masked, masked_end
@@ -97,14 +97,13 @@ class HostState(TypedDict):
     time: float
 
 
-def inspect_host(processes: list[dict[str, Any]], path: str, cluster: list[str] | None = None) -> HostState:
+def inspect_host(processes: list[targets.Target], path: str, cluster: list[str] | None = None) -> HostState:
     """Return the state of the processes, Warren's ports, and the disk that holds ``path``.
 
     Process and disk sizes are in bytes, free memory is in MB, and CPU use is in percent of a core.
     """
-    expected = [_target(spec) for spec in processes]
-    rows = [_process_row(*lookup) for lookup in targets.find_all(expected, cluster)]
-    if sum(row["kind"] == "worker" for row in rows[: len(expected)]) == 1 and any(row["containerd"] for row in rows):
+    rows = [_process_row(*lookup) for lookup in targets.find_all(processes, cluster)]
+    if sum(row["kind"] == "worker" for row in rows[: len(processes)]) == 1 and any(row["containerd"] for row in rows):
         # The host's one listed worker may be a hybrid manager, or several processes.
         rows = [row for row in rows if row["pid"] or row["kind"] != "worker"]
     sockets = {row["containerd"] for row in rows if row["containerd"] and (cluster or row["kind"] == "worker")}
@@ -131,10 +130,6 @@ def inspect_host(processes: list[dict[str, Any]], path: str, cluster: list[str] 
         "containers": _container_counts(sockets) if sockets else None,
         "time": time.time(),
     }
-
-
-def _target(spec: dict[str, Any]) -> targets.Target:
-    return targets.Target(**{key: spec[key] for key in spec if key != "version"})
 
 
 def _container_counts(sockets: set[str]) -> dict[str, int | str]:
@@ -290,15 +285,15 @@ def _add_logs(archive: tarfile.TarFile, files: Mapping[str, str]) -> None:
             _add_masked(archive, name, text)
 
 
-def pack_recent_logs(processes: list[dict[str, Any]], max_age: float, target: str) -> None:
+def pack_recent_logs(processes: list[targets.Target], max_age: float, target: str) -> None:
     """Write an archive of the processes' logs, without those that earlier clusters left. Raises OSError.
 
     A file is packed if it was written in the last ``max_age`` seconds, or is the log of a process with a pid file.
     """
     with tarfile.open(target, "w:gz", compresslevel=1) as archive:
-        for spec in processes:
-            current = spec["log_file"] if os.path.exists(spec["pid_file"]) else None
-            files = _log_files(spec["name"], spec["log_file"]).items()
+        for process in processes:
+            current = process.log_file if process.pid_file and os.path.exists(process.pid_file) else None
+            files = _log_files(process.name, process.log_file).items() if process.log_file else ()
             _add_logs(archive, {name: file for name, file in files if file == current or _is_recent(file, max_age)})
 
 
@@ -306,7 +301,7 @@ def _is_recent(path: str, max_age: float) -> bool:
     return os.path.isfile(path) and time.time() - os.path.getmtime(path) <= max_age
 
 
-def pack(processes: list[dict[str, Any]], host_state: HostState, target: str, only_logs: bool = False) -> None:
+def pack(processes: list[targets.Target], host_state: HostState, target: str, only_logs: bool = False) -> None:
     """Write an archive of logs, metrics, goroutine dumps and disk usage, with secrets masked. Raises OSError."""
     fd = os.open(target, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
     with open(fd, "wb") as raw, tarfile.open(fileobj=raw, mode="w:gz") as archive:
@@ -316,14 +311,14 @@ def pack(processes: list[dict[str, Any]], host_state: HostState, target: str, on
         if only_logs:
             return
         pids = {row["name"]: row["pid"] for row in host_state["processes"]}
-        for spec in processes:
-            is_own = targets.serves_metrics_page(_target(spec), pids.get(spec["name"]))
-            for name, url in _page_urls(spec).items():
+        for process in processes:
+            is_own = targets.serves_metrics_page(process, pids.get(process.name))
+            for name, url in _page_urls(process).items():
                 try:
                     page = metrics_page.get(url, HTTP_TIMEOUT) if is_own else f"{url}: {FOREIGN_PAGE}\n"
-                    _add_to_archive(archive, f"{spec['name']}.{name}", page)
+                    _add_to_archive(archive, f"{process.name}.{name}", page)
                 except (OSError, ValueError) as error:
-                    _add_to_archive(archive, f"{spec['name']}.{name}", f"{url}: {error}\n")
+                    _add_to_archive(archive, f"{process.name}.{name}", f"{url}: {error}\n")
         _add_to_archive(archive, "disk.txt", commands.output(["df", "-h"]) + commands.output(["df", "-i"]))
         running_pids = [row["pid"] for row in host_state["processes"] if row["pid"]]
         _add_to_archive(archive, "processes.txt", _ps_output(running_pids))
@@ -354,12 +349,12 @@ def _filter_sockets(pids: list[int], ss_output: str) -> str:
     return "\n".join(kept_rows) + "\n"
 
 
-def _page_urls(spec: dict[str, Any]) -> dict[str, str]:
-    if spec.get("metrics_url"):
-        base = spec["metrics_url"].rsplit("/", 1)[0]
-        return {"metrics": spec["metrics_url"], "goroutines": f"{base}/debug/pprof/goroutine?debug=2"}
-    if spec.get("pprof_url"):
-        return {"goroutines": spec["pprof_url"].replace("debug=1", "debug=2")}
+def _page_urls(process: targets.Target) -> dict[str, str]:
+    if process.metrics_url:
+        base = process.metrics_url.rsplit("/", 1)[0]
+        return {"metrics": process.metrics_url, "goroutines": f"{base}/debug/pprof/goroutine?debug=2"}
+    if process.pprof_url:
+        return {"goroutines": process.pprof_url.replace("debug=1", "debug=2")}
     return {}
 
 

@@ -9,17 +9,14 @@ import os
 import re
 import struct
 import time
-from typing import IO, TYPE_CHECKING, NamedTuple, TypedDict
+from typing import IO, NamedTuple
 
+from ...records.sampling import Footprint, ProcessFootprint
 from ...records.unreadable import UnreadableTally
 from ..containers import containerd, containers, runtimes
 from ..processes.targets import Target, base_url, find, serves_metrics_page
 from ..sampler import metrics_page
 from ..system import commands, process_table
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
 
 PPROF_TIMEOUT = 15.0  # timeout in seconds for a pprof request; a heap request waits for a garbage collection
 # Maximum size of a pprof response in bytes. The limit is high because the totals are at the end of a heap profile.
@@ -40,38 +37,6 @@ MAGIC = 0xED0CDAED
 FREELIST = 0x10
 NO_FREELIST = (1 << 64) - 1
 COUNT_OVERFLOW = 0xFFFF  # if a free list's header has this element count, the real count is in the list's first entry
-
-
-class ProcessFootprint(TypedDict):
-    """The resources that one process holds. Sizes are in bytes; None means unknown."""
-
-    name: str
-    kind: str
-    pid: int
-    start: str | None
-    rss: int | None
-    private: int | None
-    open_files: int | None
-    threads: int | None
-    goroutines: int | None
-    heap: int | None
-    heap_objects: int | None
-    database: int | None
-    database_file: int | None
-    raft_log: int | None
-    raft_log_file: int | None
-    log: int | None
-    containers: int | None
-    containers_known: int | None
-
-
-class Footprint(TypedDict):
-    """The resources that a host's processes hold at Unix time ``time``."""
-
-    rows: list[ProcessFootprint]
-    unavailable: list[str]
-    unreadable: Sequence[Mapping[str, object]]
-    time: float
 
 
 class DatabaseStats(NamedTuple):
@@ -148,9 +113,9 @@ def measure_footprint(targets: list[Target]) -> Footprint:
             continue
         row = _footprint_row(target, pid, unreadable)
         rows.append(row)
-        if row["containers"] and row["containers_known"] is None:
+        if row.containers and row.containers_known is None:
             unavailable.append(f"The containers on the host of {target.name} cannot be counted: ctr did not list them.")
-    return {"rows": rows, "unavailable": unavailable, "unreadable": unreadable.rows(), "time": time.time()}
+    return Footprint(rows=rows, unavailable=unavailable, unreadable=unreadable.rows(), time=time.time())
 
 
 def _footprint_row(target: Target, pid: int, unreadable: UnreadableTally) -> ProcessFootprint:
@@ -168,28 +133,28 @@ def _footprint_row(target: Target, pid: int, unreadable: UnreadableTally) -> Pro
         unreadable.add(PROFILE_LABELS["heap"], heap_page[-1000:], target.name)
     if goroutine_page and goroutine_match is None:
         unreadable.add(PROFILE_LABELS["goroutines"], goroutine_page[:1000], target.name)
-    return {
-        "name": target.name,
-        "kind": target.kind,
-        "pid": pid,
-        "start": process_table.start_time(pid),
-        "rss": usage.rss if usage else None,
-        "private": usage.private if usage else None,
-        "open_files": usage.open_files if usage else None,
-        "threads": usage.threads if usage else None,
-        "goroutines": int(goroutine_match.group(1)) if goroutine_match else None,
-        "heap": heap,
-        "heap_objects": _search_number(OBJECTS, heap_page),
-        "database": databases[STATE_DB].used if STATE_DB in databases else None,
-        "database_file": databases[STATE_DB].size if STATE_DB in databases else None,
-        "raft_log": databases[RAFT_LOG_DB].used if RAFT_LOG_DB in databases else None,
-        "raft_log_file": databases[RAFT_LOG_DB].size if RAFT_LOG_DB in databases else None,
-        "log": _file_size(process_table.output_file(pid)),
-        "containers": scan.count if scan else None,
-        "containers_known": (
+    return ProcessFootprint(
+        name=target.name,
+        kind=target.kind,
+        pid=pid,
+        start=process_table.start_time(pid),
+        rss=usage.rss if usage else None,
+        private=usage.private if usage else None,
+        open_files=usage.open_files if usage else None,
+        threads=usage.threads if usage else None,
+        goroutines=int(goroutine_match.group(1)) if goroutine_match else None,
+        heap=heap,
+        heap_objects=_search_number(OBJECTS, heap_page),
+        database=databases[STATE_DB].used if STATE_DB in databases else None,
+        database_file=databases[STATE_DB].size if STATE_DB in databases else None,
+        raft_log=databases[RAFT_LOG_DB].used if RAFT_LOG_DB in databases else None,
+        raft_log_file=databases[RAFT_LOG_DB].size if RAFT_LOG_DB in databases else None,
+        log=_file_size(process_table.output_file(pid)),
+        containers=scan.count if scan else None,
+        containers_known=(
             _known_containers(containerd_socket or containerd.socket_path(), unreadable) if scan else None
         ),
-    }
+    )
 
 
 def _pprof_page(target: Target, pid: int, query: str) -> str:

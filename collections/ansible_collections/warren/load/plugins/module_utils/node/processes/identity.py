@@ -16,7 +16,6 @@ import os
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import Any
 
 from ..state import state_folder
 from ..system import process_table
@@ -51,7 +50,7 @@ def read_record(pid_file: str) -> PidRecord | None:
     """Return a pid file's record, or None if it is unreadable. Raises StateFolderError if others can write to it."""
     try:
         with state_folder.open_trusted(pid_file) as stream:
-            raw: Any = json.load(stream)
+            raw = json.load(stream)
         labels = {str(key): str(value) for key, value in dict(raw.get("labels") or {}).items()}
         name, start_time, argv_sha256 = [str(raw[key]) for key in ("name", "start_time", "argv_sha256")]
         unit, boot = [str(raw.get(key) or "") for key in ("unit", "boot")]
@@ -229,7 +228,7 @@ def _running_pid(pid_file: str) -> int | None:
     """Return the pid in a pid file or a load engine's status file, or None if that process is not running."""
     try:
         with state_folder.open_trusted(pid_file) as stream:
-            raw: Any = json.load(stream)
+            raw = json.load(stream)
         pid = int(raw["pid"])
         start = str(raw.get("start_time") or raw.get("pid_start") or process_table.start_time(pid) or "?")
         return pid if process_table.is_running(pid, start, str(raw.get("boot") or "")) else None

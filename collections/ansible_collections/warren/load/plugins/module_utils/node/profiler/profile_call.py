@@ -26,7 +26,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 REQUIRED_IF = [("state", "started", ["run_id"])]
 
 
-def run_action(params: dict[str, t.Any]) -> dict[str, t.Any]:
+def run_action(params: dict[str, t.Any]) -> dict[str, object]:
     """Run the profiler action that the option ``state`` selects, and return the module's result."""
     targets = [Target(**raw) for raw in params["processes"]]
     folder, state = params["dir"], params["state"]
@@ -50,7 +50,7 @@ def run_action(params: dict[str, t.Any]) -> dict[str, t.Any]:
     return {"changed": bool(stopped_run_id), "ended": stopped_run_id}
 
 
-def run(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
+def run(params: dict[str, t.Any], check_mode: bool) -> dict[str, object]:
     """Return the module's result."""
     if check_mode:
         return {"changed": params["state"] == "started"}

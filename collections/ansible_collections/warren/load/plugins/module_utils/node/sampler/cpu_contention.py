@@ -7,15 +7,11 @@ from __future__ import annotations
 
 import bisect
 import math
-from typing import TYPE_CHECKING
 
+from ...records.measurements.processes import ProcessRow
 from . import resource_sampling
-from .row_types import measurement
+from .row_figures import measurement
 from .series_files import ProcessSeries, read_metric
-
-if TYPE_CHECKING:
-    from .row_types import ProcessRow
-
 
 MAX_WAIT_POINTS = 7200  # a manager's cpu_wait series is downsampled to at most this many points
 SATURATED = 0.8  # with this share of the CPUs in use between two samples, processes often have to wait for one
@@ -24,9 +20,9 @@ SATURATED = 0.8  # with this share of the CPUs in use between two samples, proce
 def add_contention(
     rows: list[ProcessRow], series: dict[str, ProcessSeries], path: str, window: tuple[float | None, float | None]
 ) -> None:
-    """Add measurements of CPU contention to each manager's result row. Unknown values are None.
+    """Add measurements of CPU contention to each manager's result row. Unknown values are null.
 
-    The keys added are:
+    The fields added are:
         disturbed: The time spent waiting for a CPU because of other programs on the host, in ms per second.
         stolen: The time spent waiting for a CPU because of the hypervisor, in ms per second.
         cpu_wait: A time series of the total wait, as one string, which Ansible handles much faster than a list. It
@@ -41,21 +37,21 @@ def add_contention(
         read_metric(path, resource_sampling.HOST_CPU_BUSY).get(resource_sampling.OWN, {}),
     )
     idle_marks = read_metric(path, resource_sampling.CPU_IDLE)
-    kinds = {row["name"]: row["kind"] for row in rows}
+    kinds = {row.name: row.kind for row in rows}
     warren_series = [samples for name, samples in series.items() if kinds.get(name) in ("manager", "worker")]
     for row in rows:
-        if row["kind"] == "manager":
-            wait_rate = contention_wait_rate(waited.get(row["name"], {}), busy, warren_series, window)
-            row["disturbed"] = measurement(wait_rate, "ms/s", None, 1)
-            wait_rate = steal_wait_rate(stolen, busy, series.get(row["name"], ProcessSeries()), window)
-            row["stolen"] = measurement(wait_rate, "ms/s", None, 1)
-        if row["kind"] == "manager" or row["name"] in waited:
-            points = cpu_wait_series(waited.get(row["name"], {}), stolen, busy, warren_series)
+        if row.kind == "manager":
+            wait_rate = contention_wait_rate(waited.get(row.name, {}), busy, warren_series, window)
+            row.disturbed = measurement(wait_rate, "ms/s", None, 1)
+            wait_rate = steal_wait_rate(stolen, busy, series.get(row.name, ProcessSeries()), window)
+            row.stolen = measurement(wait_rate, "ms/s", None, 1)
+        if row.kind == "manager" or row.name in waited:
+            points = cpu_wait_series(waited.get(row.name, {}), stolen, busy, warren_series)
             downsampled = points[:: -max(1, math.ceil(len(points) / MAX_WAIT_POINTS))][::-1]
-            idle_times = sorted(idle_marks.get(row["name"], {}))[-MAX_WAIT_POINTS:]
+            idle_times = sorted(idle_marks.get(row.name, {}))[-MAX_WAIT_POINTS:]
             entries = [f"{now:.2f}:{1e3 * total:.0f}" for now, total in downsampled]
             entries += [f"@{now:.2f}" for now in idle_times]
-            row["cpu_wait"] = " ".join(entries)
+            row.cpu_wait = " ".join(entries)
 
 
 def own_cpu_share(

@@ -5,15 +5,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
+from ...records.measurements.processes import ProcessRow
 from ..processes import targets, warren_nodes
 from ..processes.targets import Target
 from . import metrics_page, resource_sampling
-
-if TYPE_CHECKING:
-    from .row_types import ProcessRow
-
 
 LOST = (
     "Errors and warnings in the log of {} were counted only in part: the log was rotated, and some files are gone or "
@@ -53,19 +48,19 @@ def missing_data_notes(target: Target, row: ProcessRow) -> list[str]:
     Each message has the placeholder {} for the process name.
     """
     notes = []
-    if row["source"] == "metrics":
+    if row.source == "metrics":
         notes.append(
             f"Only the metrics page {target.metrics_url} is available for {{}}: the process's CPU share, threads, "
             "crashes and log are unknown. To measure them, list the process's host in the inventory."
         )
-    elif row["log"] is None and target.kind != "other":
+    elif not row.log and target.kind != "other":
         notes.append(
             "Errors and warnings in the log of {} were not counted: the login user cannot read the log file or "
             "journal, or journalctl failed or timed out. To name the log file, set the host variable "
             "warren_load_log_file."
         )
-    if target.metrics_url and row["goroutines"] is None:
-        if row["pid"] and not targets.serves_metrics_page(target, row["pid"]):
+    if target.metrics_url and row.goroutines is None:
+        if row.pid and not targets.serves_metrics_page(target, row.pid):
             notes.append(
                 f"Goroutines and metrics of {{}} are not known: {target.metrics_url} belongs to another process "
                 "(Warren's HTTP address is fixed, and only one manager per host can listen on it)."

@@ -13,18 +13,17 @@ import statistics
 import tempfile
 import time
 from collections.abc import Mapping
-from typing import TYPE_CHECKING
 
+from ...records.figures import Figure
+from ...records.measurements.processes import DiskUse, MetricRange
 from ..system import process_table
 from . import data_folder
-from .row_types import measurement, megabytes
-
-if TYPE_CHECKING:
-    from .row_types import Measurement
+from .row_figures import measurement, megabytes
 
 # The metrics that the sampler records for a manager's disk, all in bytes.
 FREE, WRITTEN = "disk_free_bytes", "disk_written_bytes"
-SIZES = {"warren.db": "database_bytes", "raft-log.db": "raft_log_bytes"}
+DATABASE, RAFT_LOG = "database_bytes", "raft_log_bytes"
+SIZES = {"warren.db": DATABASE, "raft-log.db": RAFT_LOG}
 METRICS = (FREE, WRITTEN, *SIZES.values(), data_folder.GROWTH, data_folder.REWRITTEN)
 SYNCS = 30
 PAGE = b"\x01" * 4096
@@ -102,32 +101,33 @@ def measure_round_trip(address: str) -> float | None:
     return round(statistics.median(times), 3) if times else None
 
 
-def disk_row(syncs: list[float], metrics: Mapping[str, Mapping[str, float]], restarts: int) -> dict[str, Measurement]:
+def disk_row(syncs: list[float], metrics: Mapping[str, MetricRange], restarts: int) -> DiskUse:
     """Summarize a process's disk sync times and disk usage during a run as a result row."""
-    row = {}
+    row = DiskUse()
     if syncs:
-        times = {"sync_p50": statistics.median(syncs), "sync_max": max(syncs)}
-        row = {name: figure for name, ms in times.items() if (figure := measurement(ms, "ms", len(syncs), 3))}
+        row.sync_p50 = measurement(statistics.median(syncs), "ms", len(syncs), 3)
+        row.sync_max = measurement(max(syncs), "ms", len(syncs), 3)
     if FREE in metrics:
-        row["free"] = megabytes(metrics[FREE]["end"], 1)
+        row.free = megabytes(metrics[FREE].end, 1)
     if WRITTEN in metrics and not restarts:  # a restart resets the counter
-        row["written"] = megabytes(metrics[WRITTEN]["end"] - metrics[WRITTEN]["start"], 1)
-    for name in (*SIZES.values(), data_folder.GROWTH):
-        if name in metrics:
-            row[name.removesuffix("_bytes")] = megabytes(metrics[name]["max"], 1)
+        row.written = megabytes(metrics[WRITTEN].end - metrics[WRITTEN].start, 1)
+    if DATABASE in metrics:
+        row.database = megabytes(metrics[DATABASE].max, 1)
+    if RAFT_LOG in metrics:
+        row.raft_log = megabytes(metrics[RAFT_LOG].max, 1)
+    if data_folder.GROWTH in metrics:
+        row.folder_growth = megabytes(metrics[data_folder.GROWTH].max, 1)
     return row
 
 
-def largest_files(metrics: Mapping[str, Mapping[str, float]], metric: str) -> dict[str, Measurement]:
+def largest_files(metrics: Mapping[str, MetricRange], metric: str) -> dict[str, Figure]:
     """Return the files of a data folder that have the highest values of a metric of data_folder.py."""
     prefix = f"{metric}:"
-    sizes = sorted(
-        ((values["max"], name[len(prefix) :]) for name, values in metrics.items() if name.startswith(prefix))
-    )
+    sizes = sorted(((values.max, name[len(prefix) :]) for name, values in metrics.items() if name.startswith(prefix)))
     return {name: megabytes(size, 1) for size, name in reversed(sizes[-data_folder.FILES_SHOWN :])}
 
 
-def free_megabytes(path: str) -> Measurement | None:
+def free_megabytes(path: str) -> Figure | None:
     """Return the space that is free now on the disk of ``path``."""
     try:
         disk = os.statvfs(path)

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+from ...records.measurements.resources import HollowStats
+from ...records.shapes import load
 from ...text import untrusted
 
 # The statistics that are cumulative over the lifetime of the process.
@@ -21,27 +23,28 @@ COUNTERS = (
 )
 
 
-def read(path: str) -> dict[str, object]:
-    """Return the content of a stats file, or an empty dict if the file is missing or corrupt."""
+def read(path: str) -> HollowStats:
+    """Return the content of a stats file. It is empty if the file is missing or corrupt."""
     try:
-        stats = untrusted.load_json(untrusted.read_file(path))
+        return load(HollowStats, untrusted.load_json(untrusted.read_file(path)))
     except (OSError, ValueError):
-        return {}
-    return stats if isinstance(stats, dict) else {}
+        return HollowStats()
 
 
-def stats_between(before: dict[str, object], now: dict[str, object]) -> dict[str, object]:
+def stats_between(before: HollowStats, now: HollowStats) -> HollowStats:
     """Return the statistics for the period between the snapshots ``before`` and ``now``.
 
     One process can serve many runs, so the earlier counter values are subtracted. If the snapshots come from
     different processes, ``now`` is returned unchanged.
     """
-    if before.get("pid") != now.get("pid"):
+    if before.pid != now.pid:
         return now
-    stats = {**now, **{name: _subtract(now[name], before.get(name)) for name in COUNTERS if name in now}}
-    for name in ("errors", "timeouts"):
-        if isinstance(errors := stats.get(name), dict):
-            stats[name] = {text: count for text, count in errors.items() if count}
+    increases = {name: _subtract(now[name], before.get(name)) for name in COUNTERS if name in now}
+    stats = now | load(HollowStats, increases)
+    if stats.errors:
+        stats.errors = {text: count for text, count in stats.errors.items() if count}
+    if stats.timeouts:
+        stats.timeouts = {text: count for text, count in stats.timeouts.items() if count}
     return stats
 
 

@@ -7,14 +7,15 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from ...records.figures import Figure
+from ...records.measurements.processes import MemoryGrowth
+from ...records.record import NULL
 from ...stats import trends
-from .row_types import MEGABYTE, measurement
+from .row_figures import MEGABYTE, measurement
 from .series_files import ProcessSeries
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
-
-    from .row_types import Measurement, MemoryGrowth
 
 
 MIN_MEMORY_WINDOW = 300.0  # seconds of data needed for a memory trend (2.5 times Go's maximum GC interval)
@@ -36,36 +37,36 @@ def memory_growth(
     (see stats/trends.py). If the rate is unknown, the ``why`` field gives the reason. If the window was too short,
     the ``needs`` field gives the required duration of steady load in seconds.
     """
-    result: MemoryGrowth = {"rate": None, "window": None, "needs": None, "why": ""}
+    result = MemoryGrowth(rate=NULL, window=NULL, needs=None, why="")
     begin, end = window
     if begin is None:
-        return {**result, "why": "the load was never steady, because not all containers ran"}
+        return result | MemoryGrowth(why="the load was never steady, because not all containers ran")
     points = [
         (now, size / MEGABYTE)
         for now, size, process in zip(series.times, series.private, series.identities)
         if now >= begin and (end is None or now <= end) and process == series.identities[-1]
     ]
     span = points[-1][0] - points[0][0] if points else 0.0
-    result["window"] = measurement(span, "s", len(points), 1)
+    result.window = measurement(span, "s", len(points), 1)
     too_short = f"the load was steady for only {span:.0f} s"
     if span < min_seconds or len(points) < 4:
-        return {**result, "needs": min_seconds, "why": f"{too_short}, and a trend needs {min_seconds:.0f} s"}
+        return result | MemoryGrowth(needs=min_seconds, why=f"{too_short}, and a trend needs {min_seconds:.0f} s")
     trend = trends.sustained_trend([now / 60 for now, _size in points], [size for _now, size in points], CONFIDENCE)
     rate = (trend.slope, trend.low, trend.high)
     gap = max(current[0] - previous[0] for previous, current in zip(points, points[1:]))
     if trend.high is None and gap > span / trends.BLOCKS:
-        return {**result, "why": f"nothing was sampled for {gap:.0f} of the {span:.0f} s of steady load"}
+        return result | MemoryGrowth(why=f"nothing was sampled for {gap:.0f} of the {span:.0f} s of steady load")
     if trend.high is None or (trend.high >= RESOLUTION and (trend.low is None or trend.low <= 0)):
         # Estimate the observation time needed. The width of a slope's confidence interval is proportional to t ** -1.5.
         margin = trend.high - trend.slope if trend.high is not None else 0.0
         shortest, longest = (-(-span * max(1.5, (margin / limit) ** (2 / 3)) // 30) * 30 for limit in LIMITS)
         needs = f"about {shortest:.0f} s to detect"
-        result["needs"] = longest
+        result.needs = longest
         if longest > shortest:
             needs += f" growth of {LIMITS[0]:g} MB a minute, and {longest:.0f} s to detect {LIMITS[1]:g}"
-        return {**result, "why": f"{too_short}, and its memory changes so unevenly that a trend needs {needs}"}
+        return result | MemoryGrowth(why=f"{too_short}, and its memory changes so unevenly that a trend needs {needs}")
     value, low, high = (None if part is None else round(part, 3) for part in rate)
-    result["rate"] = {"value": value, "unit": "MB/min", "low": low, "high": high, "n": int(trend.effective)}
+    result.rate = Figure(value=value, unit="MB/min", low=low, high=high, n=int(trend.effective))
     return result
 
 
@@ -74,7 +75,7 @@ def count_growth(
     values: Sequence[float | None],
     window: tuple[float | None, float | None],
     min_seconds: float = MIN_COUNT_WINDOW,
-) -> Measurement | None:
+) -> Figure | None:
     """Return the growth per minute of a count, such as open files, under steady load; None if data is insufficient."""
     begin, end = window
     steady = [
@@ -91,7 +92,7 @@ def count_growth(
     if 2 * len(points) < len(steady) and trend.low <= 0:
         return None  # most samples are missing, so there is too little evidence to rule out growth
     value, low, high = (round(part, 3) for part in (trend.slope, trend.low, trend.high))
-    return {"value": value, "unit": "1/min", "low": low, "high": high, "n": int(trend.effective)}
+    return Figure(value=value, unit="1/min", low=low, high=high, n=int(trend.effective))
 
 
 def values_at(times: list[float], changes: dict[float, float | None]) -> list[float | None]:

@@ -30,12 +30,14 @@ from collections import Counter, deque
 from dataclasses import dataclass, field
 from typing import IO, NamedTuple, cast
 
+from ...records.measurements.processes import ErrorGroup, LongestLine, ProcessLog
+from ...records.record import ABSENT
 from ...text import untrusted
 from ...text.masking import masked
 from ..processes.crash_output import CrashParser
 from ..system import journald, process_table
 from .error_kinds import ErrorKinds
-from .row_types import measurement
+from .row_figures import measurement
 from .start_errors import AT_EVERY_COMMIT, StartErrors
 
 MAX_LINE_CHARS = 240  # maximum characters of a log line to display
@@ -135,7 +137,7 @@ class LogPosition:
     cursor: str = ""
 
 
-class ErrorGroup(NamedTuple):
+class GroupKey(NamedTuple):
     """What the errors of a group have in common."""
 
     peer: str = ""
@@ -165,7 +167,7 @@ class LevelCounts:
     crash: CrashParser = field(default_factory=CrashParser)
     start_errors: StartErrors = field(default_factory=StartErrors)
     error_kinds: ErrorKinds = field(default_factory=ErrorKinds)
-    error_groups: dict[ErrorGroup, tuple[int, str]] = field(default_factory=dict)  # the count and the first line
+    error_groups: dict[GroupKey, tuple[int, str]] = field(default_factory=dict)  # the count and the first line
     groups_by_kind: Counter[str] = field(default_factory=Counter)
 
     def add(self, line: bytes) -> None:
@@ -201,9 +203,9 @@ class LevelCounts:
     def _group_error(self, line: bytes, *, is_failed_start: bool) -> None:
         text, peer = line.decode("utf-8", "replace").rstrip(), peer_of(line)
         kind, container = ("", "") if peer else self.error_kinds.classify(text, is_failed_start=is_failed_start)
-        group = ErrorGroup(peer, kind, container)
+        group = GroupKey(peer, kind, container)
         if group not in self.error_groups and self.groups_by_kind[kind] >= (MAX_CONTAINERS if kind else MAX_PEERS):
-            group = ErrorGroup(kind=kind)
+            group = GroupKey(kind=kind)
         if group not in self.error_groups:
             self.groups_by_kind[kind] += 1
         count, first_line = self.error_groups.get(group) or (0, format_line(text))
@@ -212,21 +214,26 @@ class LevelCounts:
     def ending(self) -> list[str]:
         return [format_line(line.decode("utf-8", "replace")) for line in self.last_lines]
 
-    def row(self) -> dict[str, object]:
+    def row(self) -> ProcessLog:
         """Summarise the log for the results: count and first line per level, crash, groups of errors, and size."""
-        first_lines = {f"first_{level}": self.first.get(level) for level in LEVELS}
-        crash = {"crash": [format_line(line) for line in self.crash.lines]} if self.crash.lines else {}
         longest = format_line(COLOURS.sub(b"", self.longest).decode("utf-8", "replace"))
-        volume = {
-            "size": measurement(self.size / 1024, "KB", 1, 1),
-            "longest": {"bytes": len(self.longest), "text": longest},
-        }
         groups = [
-            {**group._asdict(), "peer": format_line(group.peer), "count": count, "first": line}
-            for group, (count, line) in self.error_groups.items()
+            ErrorGroup(peer=format_line(key.peer), kind=key.kind, container=key.container, count=count, first=line)
+            for key, (count, line) in self.error_groups.items()
         ]
-        grouped = {"error_groups": groups} if self.error_groups.keys() - {ErrorGroup()} else {}
-        return {"place": self.location, **self.counts, **first_lines, **crash, **grouped, **volume}
+        return ProcessLog(
+            place=self.location,
+            error=self.counts["error"],
+            warning=self.counts["warning"],
+            refused=self.counts["refused"],
+            first_error=self.first.get("error"),
+            first_warning=self.first.get("warning"),
+            first_refused=self.first.get("refused"),
+            crash=[format_line(line) for line in self.crash.lines] or ABSENT,
+            error_groups=groups if self.error_groups.keys() - {GroupKey()} else ABSENT,
+            size=measurement(self.size / 1024, "KB", 1, 1),
+            longest=LongestLine(bytes=len(self.longest), text=longest),
+        )
 
 
 def peer_of(line: bytes) -> str:

@@ -9,12 +9,9 @@ import contextlib
 import os
 import re
 from collections import Counter
-from typing import TYPE_CHECKING
 
+from ...records.measurements.processes import FileGroup
 from ..system import process_table
-
-if TYPE_CHECKING:
-    from .row_types import FileGroup
 
 CONNECTIONS = "open_connections"  # the name of the metric
 POOLED_PER_PEER = 3  # Raft keeps this many idle connections to each peer
@@ -45,7 +42,7 @@ def most_common(pid: int) -> FileGroup | None:
     if not names:
         return None
     name, count = names.most_common(1)[0]
-    return {"name": name, "count": count}
+    return FileGroup(name=name, count=count)
 
 
 def _port(address: str) -> str:

@@ -8,16 +8,17 @@ from __future__ import annotations
 import platform
 from typing import TYPE_CHECKING
 
+from ...records.measurements.processes import Counters, HostedContainers, MetricRange, ProcessRow, SamplerRow
+from ...records.record import NULL
 from ..processes.targets import Target
 from ..system import journald, process_table
 from . import counters, disk_and_network, heartbeat_errors, open_files, resource_sampling, rising_usage
 from .growth_rates import MIN_COUNT_WINDOW, MIN_MEMORY_WINDOW, count_growth, memory_growth, values_at
-from .row_types import measurement, megabytes
+from .row_figures import measurement, megabytes
 from .series_files import ProcessSeries, read_metric
 
 if TYPE_CHECKING:
     from .log_lines import LogPosition
-    from .row_types import HostedContainers, ProcessRow, SamplerRow
 
 
 RAFT_COMMITS = "warren_raft_commit_duration_seconds"
@@ -28,7 +29,7 @@ TYPICAL_BENCHMARK_SECONDS = 0.005
 def row_from_samples(
     target: Target,
     series: ProcessSeries,
-    metrics: dict[str, dict[str, float]],
+    metrics: dict[str, MetricRange],
     window: tuple[float | None, float | None],
     goroutine_counts: dict[float, float | None] | None = None,
     min_trend_seconds: float = MIN_MEMORY_WINDOW,
@@ -46,45 +47,45 @@ def row_from_samples(
     containers = summarise_containers(metrics)
     file_count, file_count_peak = _last_and_peak(series.open_files)
     threads, threads_peak = _last_and_peak(series.threads)
-    row: ProcessRow = {
-        "name": target.name,
-        "kind": target.kind,
-        "pid": series.identities[-1][0],
-        "source": "/proc" if process_table.has_proc() else "ps",
-        "rss": megabytes(series.rss[-1], 1),
-        "rss_peak": megabytes(max(series.rss), count),
-        "rss_peak_at": series.times[rss_peak_index],
-        "cpu": measurement(cpu, "s", count, 2),
-        "cpu_share": measurement(100 * cpu / span if cpu is not None and span else None, "%", count, 2),
-        "cpu_share_peak": measurement(cpu_peak, "%", count, 1),
-        "cpu_share_peak_at": cpu_peak_at,
-        "open_files": file_count,
-        "open_files_peak": file_count_peak,
-        "threads": threads,
-        "threads_peak": threads_peak,
-        "goroutines": int(goroutines["end"]) if goroutines else None,
-        "goroutines_peak": int(goroutines["max"]) if goroutines else None,
-        "goroutines_peak_at": max(goroutine_counts.items(), key=lambda change: change[1] or 0)[0]
+    row = ProcessRow(
+        name=target.name,
+        kind=target.kind,
+        pid=series.identities[-1][0],
+        source="/proc" if process_table.has_proc() else "ps",
+        rss=megabytes(series.rss[-1], 1),
+        rss_peak=megabytes(max(series.rss), count),
+        rss_peak_at=series.times[rss_peak_index],
+        cpu=measurement(cpu, "s", count, 2),
+        cpu_share=measurement(100 * cpu / span if cpu is not None and span else None, "%", count, 2),
+        cpu_share_peak=measurement(cpu_peak, "%", count, 1),
+        cpu_share_peak_at=cpu_peak_at,
+        open_files=file_count,
+        open_files_peak=file_count_peak,
+        threads=threads,
+        threads_peak=threads_peak,
+        goroutines=int(goroutines.end) if goroutines else None,
+        goroutines_peak=int(goroutines.max) if goroutines else None,
+        goroutines_peak_at=max(goroutine_counts.items(), key=lambda change: change[1] or 0)[0]
         if goroutine_counts and goroutines
         else None,
-        "restarts": 0 if target.transient else instances - 1,
-        "ended": series.absent and not target.transient,
-        "growth": None if target.kind == "other" else memory_growth(series, window, min_trend_seconds),
-        "open_files_growth": None,
-        "goroutines_growth": None,
-    }
+        restarts=0 if target.transient else instances - 1,
+        ended=series.absent and not target.transient,
+        growth=NULL if target.kind == "other" else memory_growth(series, window, min_trend_seconds),
+        open_files_growth=NULL,
+        goroutines_growth=NULL,
+    )
     # Omit mapped_at_peak if it is 0, as on systems that do not report memory-mapped files separately.
     if mapped := series.rss[rss_peak_index] - series.private[rss_peak_index]:
-        row["mapped_at_peak"] = megabytes(mapped, 1)
+        row.mapped_at_peak = megabytes(mapped, 1)
     if target.kind != "other":
         min_seconds = min(min_trend_seconds, MIN_COUNT_WINDOW)
         goroutine_samples = values_at(series.times, goroutine_counts or {})
-        row["open_files_growth"] = count_growth(series, series.open_files, window, min_seconds)
-        row["goroutines_growth"] = count_growth(series, goroutine_samples, window, min_seconds)
-        hosted_containers = containers["count_peak"] if containers and target.kind == "manager" else 0
-        row["rises"] = rising_usage.find_rising(series, goroutine_samples, window, hosted_containers)
+        row.open_files_growth = count_growth(series, series.open_files, window, min_seconds) or NULL
+        row.goroutines_growth = count_growth(series, goroutine_samples, window, min_seconds) or NULL
+        hosted_containers = (containers.count_peak or 0) if containers and target.kind == "manager" else 0
+        row.rises = rising_usage.find_rising(series, goroutine_samples, window, hosted_containers)
     if target.kind == "manager":
-        row["metrics"] = {
+        row.metrics = {
             name: values
             for name, values in metrics.items()
             if name.partition(":")[0]
@@ -97,24 +98,24 @@ def row_from_samples(
             and name not in (*resource_sampling.CONTAINERS, heartbeat_errors.METRIC, open_files.CONNECTIONS)
         }
     if target.kind == "worker" or containers:
-        row["containers"] = containers
+        row.containers = containers or NULL
     return row
 
 
-def summarise_containers(metrics: dict[str, dict[str, float]]) -> HostedContainers | None:
+def summarise_containers(metrics: dict[str, MetricRange]) -> HostedContainers | None:
     """Return the number and peak memory of a worker's containers, or None if no containers were seen."""
     count, memory, shims = (metrics.get(name) for name in resource_sampling.CONTAINERS)
     if count is None or memory is None or shims is None:
         return None
-    return {
-        "count": int(count["end"]),
-        "count_peak": int(count["max"]),
-        "memory_peak": megabytes(memory["max"], int(count["max"])),
-        "shims_peak": megabytes(shims["max"], int(count["max"])),
-    }
+    return HostedContainers(
+        count=int(count.end),
+        count_peak=int(count.max),
+        memory_peak=megabytes(memory.max, int(count.max)),
+        shims_peak=megabytes(shims.max, int(count.max)),
+    )
 
 
-def row_from_metrics(target: Target, metrics: dict[str, dict[str, float]]) -> ProcessRow | None:
+def row_from_metrics(target: Target, metrics: dict[str, MetricRange]) -> ProcessRow | None:
     """Build a process's result row from its scraped metrics alone. Return None if they lack its memory use.
 
     This is used when the process cannot be sampled directly, for example because only its address is known.
@@ -123,31 +124,31 @@ def row_from_metrics(target: Target, metrics: dict[str, dict[str, float]]) -> Pr
     if rss is None:
         return None
     files, goroutines = metrics.get("process_open_fds"), metrics.get(resource_sampling.GOROUTINES)
-    start_time = metrics.get("process_start_time_seconds", {"start": 0, "end": 0, "max": 0})
-    return {
-        "name": target.name,
-        "kind": target.kind,
-        "pid": None,
-        "source": "metrics",
-        "rss": megabytes(rss["end"], 1),
-        "rss_peak": megabytes(rss["max"], 1),
-        "rss_peak_at": None,
-        "cpu": measurement(cpu["end"] - cpu["start"] if cpu else None, "s", 1, 2),
-        "cpu_share": None,
-        "cpu_share_peak": None,
-        "open_files": int(files["end"]) if files else None,
-        "open_files_peak": int(files["max"]) if files else None,
-        "threads": None,
-        "threads_peak": None,
-        "goroutines": int(goroutines["end"]) if goroutines else None,
-        "goroutines_peak": int(goroutines["max"]) if goroutines else None,
-        "restarts": int(start_time["end"] != start_time["start"]),
-        "ended": False,
-        "growth": None,
-        "open_files_growth": None,
-        "goroutines_growth": None,
-        "metrics": metrics,
-    }
+    start_time = metrics.get("process_start_time_seconds")
+    return ProcessRow(
+        name=target.name,
+        kind=target.kind,
+        pid=None,
+        source="metrics",
+        rss=megabytes(rss.end, 1),
+        rss_peak=megabytes(rss.max, 1),
+        rss_peak_at=None,
+        cpu=measurement(cpu.end - cpu.start if cpu else None, "s", 1, 2),
+        cpu_share=NULL,
+        cpu_share_peak=NULL,
+        open_files=int(files.end) if files else None,
+        open_files_peak=int(files.max) if files else None,
+        threads=None,
+        threads_peak=None,
+        goroutines=int(goroutines.end) if goroutines else None,
+        goroutines_peak=int(goroutines.max) if goroutines else None,
+        restarts=int(start_time.end != start_time.start) if start_time else 0,
+        ended=False,
+        growth=NULL,
+        open_files_growth=NULL,
+        goroutines_growth=NULL,
+        metrics=metrics,
+    )
 
 
 def cpu_use(series: ProcessSeries) -> tuple[float | None, float | None, float | None]:
@@ -177,7 +178,7 @@ def cpu_use(series: ProcessSeries) -> tuple[float | None, float | None, float | 
 
 
 def add_counters(rows: list[ProcessRow], series: dict[str, ProcessSeries], path: str) -> None:
-    """Add a ``counters`` entry to each row of Warren, with series of its CPU time, memory, writes and commits."""
+    """Give each row of Warren its ``counters``: series of its CPU time, memory, writes and commits."""
     cpu_used, page_cpu, allocated, written = (
         read_metric(path, name)
         for name in (
@@ -188,8 +189,8 @@ def add_counters(rows: list[ProcessRow], series: dict[str, ProcessSeries], path:
         )
     )
     commits, commit_time = (read_metric(path, f"{RAFT_COMMITS}_{part}") for part in ("count", "sum"))
-    for row in (row for row in rows if row["kind"] != "other"):
-        name = row["name"]
+    for row in (row for row in rows if row.kind != "other"):
+        name = row.name
         samples = series.get(name, ProcessSeries())
         restarts = sorted(
             now
@@ -197,53 +198,51 @@ def add_counters(rows: list[ProcessRow], series: dict[str, ProcessSeries], path:
             if current != previous
         )
         cpu = cpu_used.get(name) or dict(zip(samples.times, samples.cpu)) or page_cpu.get(name, {})
-        row["counters"] = {
-            "cpu": counters.encode(cpu, restarts),
-            "allocated": counters.encode(allocated.get(name, {}), restarts),
-            "rss": counters.encode(dict(zip(samples.times, samples.rss)), restarts),
-            "written": counters.encode(written.get(name, {}), restarts),
-            "commits": counters.encode(commits.get(name, {}), restarts),
-            "commit_time": counters.encode(commit_time.get(name, {}), restarts),
-        }
+        row.counters = Counters(
+            cpu=counters.encode(cpu, restarts),
+            allocated=counters.encode(allocated.get(name, {}), restarts),
+            rss=counters.encode(dict(zip(samples.times, samples.rss)), restarts),
+            written=counters.encode(written.get(name, {}), restarts),
+            commits=counters.encode(commits.get(name, {}), restarts),
+            commit_time=counters.encode(commit_time.get(name, {}), restarts),
+        )
 
 
 def add_heartbeat_errors(rows: list[ProcessRow], log_positions: dict[str, LogPosition], path: str) -> None:
     """Add the failed heartbeats of each worker whose log was read: their number, and their times."""
     counts_by_name = read_metric(path, heartbeat_errors.METRIC)
     for row in rows:
-        if (row["kind"] == "worker" or row.get("hybrid")) and (log := row.get("log")):
-            position, counts = log_positions[row["name"]], counts_by_name.get(row["name"], {})
-            if position.path.startswith(journald.PREFIX) and (log["error"] or log["refused"]):
+        if (row.kind == "worker" or row.hybrid) and (log := row.log):
+            position, counts = log_positions[row.name], counts_by_name.get(row.name, {})
+            if position.path.startswith(journald.PREFIX) and (log.error or log.refused):
                 counts = heartbeat_errors.from_journal(position.path, position.cursor)
-            log[heartbeat_errors.METRIC] = int(max((count or 0 for count in counts.values()), default=0))
-            row["counters"][heartbeat_errors.METRIC] = counters.encode(counts, [])
+            log.heartbeats_failed = int(max((count or 0 for count in counts.values()), default=0))
+            row.counters.heartbeats_failed = counters.encode(counts, [])
 
 
-def sampler_row(samples: ProcessSeries, metrics: dict[str, dict[str, float]], interval: float) -> SamplerRow | None:
+def sampler_row(samples: ProcessSeries, metrics: dict[str, MetricRange], interval: float) -> SamplerRow | None:
     """Return a result row with the sampler's own overhead, or None if it recorded no samples."""
     if not samples.times:
         return None
     cpu = cpu_use(samples)[0]
     span = samples.times[-1] - samples.times[0]
     scrapes, scrape_seconds, failed_scrapes, benchmark_seconds = (
-        metrics.get(name, {}).get("end", 0.0) for name in ("scrapes", "scrape_s", "scrapes_failed", "work_s")
+        metrics[name].end if name in metrics else 0.0 for name in ("scrapes", "scrape_s", "scrapes_failed", "work_s")
     )
-    return {
-        "host": platform.node(),
-        "samples": len(samples.times),
-        "began": samples.times[0],
-        "ended": samples.times[-1],
-        "interval": measurement(interval, "s", None, 2),
-        "duration": measurement(span, "s", None, 1),
-        "cpu_share": measurement(100 * cpu / span if cpu is not None and span else None, "%", len(samples.times), 2),
-        "rss": megabytes(max(samples.rss), len(samples.times)),
-        "scrapes": int(scrapes),
-        "scrape_time": measurement(1000 * scrape_seconds / scrapes if scrapes else None, "ms", int(scrapes), 2),
-        "scrapes_failed": int(failed_scrapes),
-        "slowness": measurement(
-            benchmark_seconds / TYPICAL_BENCHMARK_SECONDS if benchmark_seconds else None, "1", 1, 1
-        ),
-    }
+    return SamplerRow(
+        host=platform.node(),
+        samples=len(samples.times),
+        began=samples.times[0],
+        ended=samples.times[-1],
+        interval=measurement(interval, "s", None, 2),
+        duration=measurement(span, "s", None, 1),
+        cpu_share=measurement(100 * cpu / span if cpu is not None and span else None, "%", len(samples.times), 2),
+        rss=megabytes(max(samples.rss), len(samples.times)),
+        scrapes=int(scrapes),
+        scrape_time=measurement(1000 * scrape_seconds / scrapes if scrapes else None, "ms", int(scrapes), 2),
+        scrapes_failed=int(failed_scrapes),
+        slowness=measurement(benchmark_seconds / TYPICAL_BENCHMARK_SECONDS if benchmark_seconds else None, "1", 1, 1),
+    )
 
 
 def _last_and_peak(values: list[int | None]) -> tuple[int | None, int | None]:

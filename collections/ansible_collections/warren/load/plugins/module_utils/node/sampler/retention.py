@@ -14,6 +14,8 @@ import time
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
+from ...records.measurements.processes import Retained
+from ...records.record import NULL
 from ..processes import targets
 from ..processes.targets import Target
 from ..system import process_table
@@ -22,7 +24,6 @@ from .growth_rates import values_at
 from .series_files import read_metric
 
 if TYPE_CHECKING:
-    from .row_types import Retained
     from .series_files import ProcessSeries
 
 GOROUTINES, OPEN_FILES = "goroutines", "open_files"
@@ -64,8 +65,8 @@ def measure(target: Target, series: ProcessSeries, metrics_path: str) -> dict[st
     }
     pid = series.identities[-1][0]
     retained = settle(under_load, lambda: _read_now(target, pid))
-    if OPEN_FILES in retained and retained[OPEN_FILES]["leaks"]:
-        retained[OPEN_FILES]["most_common"] = open_files.most_common(pid)
+    if OPEN_FILES in retained and retained[OPEN_FILES].leaks:
+        retained[OPEN_FILES].most_common = open_files.most_common(pid) or NULL
     return retained
 
 
@@ -81,7 +82,7 @@ def settle(under_load: dict[str, list[Reading]], read_now: Callable[[], dict[str
             if resource in resources:
                 lowest[resource] = min(reading, lowest.get(resource, reading))
                 retained[resource] = summarise(resource, [*under_load[resource], lowest[resource]])
-        suspected = any(summary["leaks"] for summary in retained.values())
+        suspected = any(summary.leaks for summary in retained.values())
         if number >= MIN_SETTLE_READINGS and not suspected:
             break
         time.sleep(SETTLE_PAUSE)
@@ -103,16 +104,16 @@ def summarise(resource: str, readings: Sequence[Reading]) -> Retained:
     slack = noise + SLACK_PER_CONNECTION[resource] * new_connections[-1]
     rose_repeatedly = sum(rises[:-ONE_OFF_RISES]) >= MIN_REPEATED_RISE + slack
     rose_late = floors[-1] - floors[len(floors) // 2] >= MIN_LATE_RISE
-    return {
-        "first": first.used,
-        "last": last.used,
-        "new_connections": new_connections[-1],
-        "kept": floors[-1],
-        "rises": sum(rise > 0 for rise in rises),
-        "largest_rise": rises[-1],
-        "intervals": len(rises),
-        "leaks": rose_repeatedly and rose_late,
-    }
+    return Retained(
+        first=first.used,
+        last=last.used,
+        new_connections=new_connections[-1],
+        kept=floors[-1],
+        rises=sum(rise > 0 for rise in rises),
+        largest_rise=rises[-1],
+        intervals=len(rises),
+        leaks=rose_repeatedly and rose_late,
+    )
 
 
 def _read_now(target: Target, pid: int) -> dict[str, Reading]:

@@ -7,7 +7,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from .row_types import MEGABYTE
+from ...records.measurements.processes import Rise
+from .row_figures import MEGABYTE
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -29,7 +30,7 @@ def find_rising(
     goroutines: Sequence[float | None],
     window: tuple[float | None, float | None],
     containers: int = 0,
-) -> dict[str, dict[str, float]]:
+) -> dict[str, Rise]:
     """Find which of a process's resources (goroutines, open files, memory) kept growing.
 
     Return the first and last value of each such resource. ``goroutines`` has a value for each sample of ``series``.
@@ -43,7 +44,7 @@ def find_rising(
         min_rise = MIN_COUNT_RISE + (containers * GOROUTINES_PER_CONTAINER if name == "goroutines" else 0)
         final_values = [value for now, value in points if now >= points[-1][0] - SUSTAINED_SECONDS]
         if points and min(final_values) >= points[0][1] + min_rise:
-            rises[name] = {"first": float(points[0][1]), "last": float(points[-1][1])}
+            rises[name] = Rise(first=float(points[0][1]), last=float(points[-1][1]))
     begin, end = window
     steady_memory = [
         series.private[index] / MEGABYTE
@@ -60,5 +61,5 @@ def find_rising(
         # Memory that was given back by the end of the run was garbage that awaited a rare collection.
         memory_stayed = series.private[since_restart[-1]] / MEGABYTE >= floors[0]
         if memory_stayed and min(steps) >= MIN_MEMORY_RISE / (2 * PARTS) and sum(steps) >= MIN_MEMORY_RISE:
-            rises["memory"] = {"first": round(steady_memory[0], 1), "last": round(steady_memory[-1], 1)}
+            rises["memory"] = Rise(first=round(steady_memory[0], 1), last=round(steady_memory[-1], 1))
     return rises

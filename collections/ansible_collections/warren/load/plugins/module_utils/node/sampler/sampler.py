@@ -15,9 +15,13 @@ import sys
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict
-from typing import TYPE_CHECKING
 
 from ...records import hollow_log
+from ...records.measurements.processes import ProcessRow, SamplerRow
+from ...records.measurements.resources import HollowStats, NotFound
+from ...records.record import NULL
+from ...records.sampling import SamplerResult, Watch
+from ...records.shapes import load
 from ...records.unreadable import UnreadableTally
 from ...text.units import all_of
 from ..containers import containerd, containerd_events
@@ -40,10 +44,6 @@ from .data_gaps import LOST, is_hybrid, missing_data_notes, no_data_message, why
 from .growth_rates import MIN_MEMORY_WINDOW
 from .process_rows import add_counters, add_heartbeat_errors, row_from_metrics, row_from_samples, sampler_row
 from .series_files import ProcessSeries, data_lines, read_metric, read_metrics, read_parse_failures, read_series
-
-if TYPE_CHECKING:
-    from .row_types import ProcessRow, SamplerResults, SamplerRow
-
 
 FILES = {"resources": "resources.csv", "metrics": "metrics.csv"}
 LOG_SOURCE = "the log"  # the source name shown in warnings about log lines that cannot be parsed
@@ -175,11 +175,11 @@ def collect(
     window: tuple[float | None, float | None],
     min_trend_seconds: float = MIN_MEMORY_WINDOW,
     retired: Sequence[str] = (),
-) -> SamplerResults:
+) -> SamplerResult:
     """Stop the sampler, and return a summary of its data and the paths of its gzipped data files.
 
     The size of the summary depends on the number of processes, not on the length of the run. Records that could not
-    be parsed are listed under the key ``unreadable``, except for containerd's, which are listed in the ``containerd``
+    be parsed are listed in ``unreadable``, except for containerd's, which are listed in the ``containerd``
     entry.
 
     ``window`` is the period of steady load, in Unix seconds. Trends are reported only if it lasts at least
@@ -198,18 +198,18 @@ def collect(
     # A process may exit after the last sample, so this function also checks which processes are still running.
     was_running = bool(stop(folder))
     data = _SamplerData(folder, settings, log_positions, was_running)
-    result: SamplerResults = {"rows": [], "containerd": None, "unavailable": [], "sampler": None, "files": []}
+    result = SamplerResult(rows=[], containerd=NULL, unavailable=[])
     capturer = captures.Captures(folder, {})
     _ProcessSummary(data, targets, capturer, result).add_all(window, min_trend_seconds)
-    result["unavailable"] += _sampling_gaps(data)
-    result["sampler"] = _own_row(data, window)
-    result["files"] = [_compress(folder, name) for name in FILES.values()]
-    result["unreadable"] = data.unreadable.rows()
-    result["captures"] = capturer.pack()
-    result["capture_errors"] = capturer.errors()
+    result.unavailable += _sampling_gaps(data)
+    result.sampler = _own_row(data, window) or NULL
+    result.files = [_compress(folder, name) for name in FILES.values()]
+    result.unreadable = data.unreadable.rows()
+    result.captures = capturer.pack()
+    result.capture_errors = capturer.errors()
     _add_hollow_workers(result, data, targets, retired)
     if settings["images"]:
-        result["containerd"] = _container_lifetimes(data)
+        result.containerd = _container_lifetimes(data)
     return result
 
 
@@ -251,7 +251,7 @@ class _ProcessSummary:
         data: _SamplerData,
         targets: Sequence[Target],
         capturer: captures.Captures,
-        result: SamplerResults,
+        result: SamplerResult,
     ) -> None:
         self._data = data
         self._targets = targets
@@ -273,8 +273,8 @@ class _ProcessSummary:
             goroutines = data.goroutines.get(target.name)
             row = row_from_samples(target, samples, metrics, window, goroutines, min_trend_seconds)
             self._add_row(target, samples, row)
-        self._result["unavailable"] += [note.format(all_of(names)) for note, names in self._names_by_note.items()]
-        rows = self._result["rows"]
+        self._result.unavailable += [note.format(all_of(names)) for note, names in self._names_by_note.items()]
+        rows = self._result.rows
         add_contention(rows, data.series, data.metrics_file, window)
         add_counters(rows, data.series, data.metrics_file)
         add_heartbeat_errors(rows, data.log_positions, data.metrics_file)
@@ -286,21 +286,21 @@ class _ProcessSummary:
                 self._add_row(target, samples, row)
             return
         if target.kind == "worker" and any(is_hybrid(other) for other in self._targets):
-            self._result["unavailable"].append(IN_MANAGER.format(target.name))
-            self._result.setdefault("_in_manager", []).append(target.name)
+            self._result.unavailable.append(IN_MANAGER.format(target.name))
+            self._result._in_manager += [target.name]
             return
         why = why_not_found(target)
         if why:
-            self._result.setdefault("not_found", []).append({"name": target.name, "kind": target.kind, "why": why})
+            self._result.not_found += [NotFound(name=target.name, kind=target.kind, why=why)]
         if row is not None:
             self._add_row(target, samples, row, explain_gaps=not why)
         elif not why:
-            self._result["unavailable"].append(no_data_message(target))
+            self._result.unavailable.append(no_data_message(target))
 
     def _add_row(self, target: Target, samples: ProcessSeries, row: ProcessRow, *, explain_gaps: bool = True) -> None:
         """Complete a process's row, and add it with its notes."""
         data = self._data
-        row["host"] = platform.node()
+        row.host = platform.node()
         if target.kind != "other":
             _add_disk_use(row, data, target)
         if target.kind == "manager":
@@ -309,11 +309,11 @@ class _ProcessSummary:
             _capture_suspects(self._capturer, target, row)
         counts = _add_log(row, data, target)
         if target.name in data.settings.get("hybrids", ()):
-            row["hybrid"] = True
-        if target.kind == "worker" or row.get("hybrid"):
-            output = worker_output.summarise(target.name, row["pid"], data.log_positions, counts)
-            self._result.setdefault("_worker_logs", []).append(output)
-        self._result["rows"].append(row)
+            row.hybrid = True
+        if target.kind == "worker" or row.hybrid:
+            output = worker_output.summarise(target.name, row.pid, data.log_positions, counts)
+            self._result._worker_logs += [output]
+        self._result.rows.append(row)
         notes = missing_data_notes(target, row) if explain_gaps else []
         if counts is not None and counts.lost:
             notes.append(LOST)
@@ -324,16 +324,16 @@ class _ProcessSummary:
 def _add_disk_use(row: ProcessRow, data: _SamplerData, target: Target) -> None:
     metrics = data.metrics.get(target.name, {})
     syncs = data.settings.get("syncs", {}).get(target.name, [])
-    row["disk"] = disk_and_network.disk_row(syncs, metrics, row["restarts"])
-    row["grown_files"] = disk_and_network.largest_files(metrics, data_folder.GROWTH)
-    row["rewritten_files"] = disk_and_network.largest_files(metrics, data_folder.REWRITTEN)
+    row.disk = disk_and_network.disk_row(syncs, metrics, row.restarts or 0)
+    row.grown_files = disk_and_network.largest_files(metrics, data_folder.GROWTH)
+    row.rewritten_files = disk_and_network.largest_files(metrics, data_folder.REWRITTEN)
 
 
 def _add_manager_figures(row: ProcessRow, data: _SamplerData, target: Target, samples: ProcessSeries) -> None:
-    row["round_trips"] = data.settings.get("round_trips", {})
-    ran_throughout = samples.times and not (row["ended"] or row["restarts"])
+    row.round_trips = data.settings.get("round_trips", {})
+    ran_throughout = samples.times and not (row.ended or row.restarts)
     if ran_throughout:
-        row["retained"] = retention.measure(target, samples, data.metrics_file)
+        row.retained = retention.measure(target, samples, data.metrics_file)
 
 
 def _add_log(row: ProcessRow, data: _SamplerData, target: Target) -> log_lines.LevelCounts | None:
@@ -341,16 +341,16 @@ def _add_log(row: ProcessRow, data: _SamplerData, target: Target) -> log_lines.L
     log_start = data.log_positions.get(target.name)
     counts = log_lines.count_since(log_start) if log_start is not None else None
     if counts is None:
-        row["log"] = None
+        row.log = NULL
         return None
     log = counts.row()
-    if row["ended"]:
-        log["last_lines"] = counts.ending()
+    if row.ended:
+        log.last_lines = counts.ending()
     if counts.unreadable:
         data.unreadable.add(LOG_SOURCE, counts.first["unreadable"], target.name, counts.unreadable)
     if counts.lost:
-        log["lost"] = True
-    row["log"] = log
+        log.lost = True
+    row.log = log
     return counts
 
 
@@ -374,37 +374,37 @@ def _own_row(data: _SamplerData, window: tuple[float | None, float | None]) -> S
     row = sampler_row(data.own_series, data.metrics.get(resource_sampling.OWN, {}), data.settings["interval"])
     if not row:
         return row
-    row["free"] = disk_and_network.free_megabytes(data.folder)
+    row.free = disk_and_network.free_megabytes(data.folder) or NULL
     # The busy time is from /proc/stat, so it takes the machine's CPUs, whatever our quota or affinity.
     share = own_cpu_share([data.own_series, *data.series.values()], data.metrics_file, window, os.cpu_count() or 1)
-    row["own_cpu"] = None if share is None else round(share, 1)
-    row["machine"] = process_table.boot_id()[:8]
-    row["missed"] = 0.0 if data.was_running else round(data.last_sample_age, 1)
+    row.own_cpu = None if share is None else round(share, 1)
+    row.machine = process_table.boot_id()[:8]
+    row.missed = 0.0 if data.was_running else round(data.last_sample_age, 1)
     return row
 
 
 def _add_hollow_workers(
-    result: SamplerResults, data: _SamplerData, targets: Sequence[Target], retired: Sequence[str]
+    result: SamplerResult, data: _SamplerData, targets: Sequence[Target], retired: Sequence[str]
 ) -> None:
     """Add the hollow workers' statistics, their containers' exits, and when the ``retired`` containers stopped."""
     stats = {target.name: fleet_stats.read(target.stats_file) for target in targets if target.stats_file}
-    result["hollow"] = [
-        fleet_stats.stats_between(data.settings["stats"][name], latest) for name, latest in stats.items() if latest
+    result.hollow = [
+        fleet_stats.stats_between(load(HollowStats, data.settings["stats"][name]), latest)
+        for name, latest in stats.items()
+        if latest
     ]
     paths = [target.stats_file for target in targets if target.stats_file]
     since = data.own_series.times[0] if data.own_series.times else data.stopped_at
     for path in paths:
         exits, misses = hollow_log.read_exits(path, since)
         if exits:
-            result.setdefault("_exits", {}).update(exits)
-            result.setdefault("_missed_heartbeats", {}).update(misses)
+            result._exits = {**result._exits, **exits}
+            result._missed_heartbeats = {**result._missed_heartbeats, **misses}
     if retired:
-        result["_stops"] = {}
-        for path in paths:
-            result["_stops"].update(hollow_log.read_stops(path, set(retired)))
+        result._stops = {name: at for path in paths for name, at in hollow_log.read_stops(path, set(retired)).items()}
 
 
-def _container_lifetimes(data: _SamplerData) -> dict[str, object]:
+def _container_lifetimes(data: _SamplerData) -> Watch:
     """Return what the watch of containerd recorded. If the sampler died or hung, the watch ends at its last sample."""
     unreadable = UnreadableTally()
     watch_file = os.path.join(data.folder, containerd_events.WATCH_FILE)
@@ -412,17 +412,17 @@ def _container_lifetimes(data: _SamplerData) -> dict[str, object]:
     lifetimes = containerd_events.parse_lifetimes(lines, unreadable.add)
     sample_times = data.own_series.times
     stale = bool(sample_times) and data.last_sample_age > data.settings["interval"] + STALE_SECONDS
-    if (stale or not data.was_running) and lifetimes["until"] is None:
-        lifetimes["until"] = sample_times[-1] if sample_times else lifetimes["since"]
-    return {**lifetimes, "unreadable": unreadable.rows(), "image_at_hand": data.settings["image_at_hand"]}
+    if (stale or not data.was_running) and lifetimes.until is None:
+        lifetimes.until = sample_times[-1] if sample_times else lifetimes.since
+    return lifetimes | Watch(unreadable=unreadable.rows(), image_at_hand=data.settings["image_at_hand"])
 
 
 def _capture_suspects(capturer: captures.Captures, target: Target, row: ProcessRow) -> None:
     """Profile each resource that a process may have overused. Timing has ended, so this skews no measurement."""
-    leaks = [resource for resource, retained in row.get("retained", {}).items() if retained["leaks"]]
-    rises, pid, cpu = [*row.get("rises", {}), *leaks], row["pid"], row["cpu_share"]
-    busy = target.kind != "other" and cpu is not None and (cpu["value"] or 0) > BUSY_PERCENT
-    if not ((rises or busy) and pid and target.profiles_url) or row["ended"]:
+    leaks = [resource for resource, retained in row.retained.items() if retained.leaks]
+    rises, pid = [*row.rises, *leaks], row.pid
+    busy = target.kind != "other" and (row.cpu_share.value or 0) > BUSY_PERCENT
+    if not ((rises or busy) and pid and target.profiles_url) or row.ended:
         return
     if not serves_metrics_page(target, pid):
         return
@@ -452,8 +452,8 @@ def _is_running(identity: tuple[int, str]) -> bool:
     return process_table.start_time(identity[0]) == identity[1]
 
 
-def _empty_result(sentence: str) -> SamplerResults:
-    return {"rows": [], "containerd": None, "unavailable": [sentence], "unreadable": [], "sampler": None, "files": []}
+def _empty_result(sentence: str) -> SamplerResult:
+    return SamplerResult(rows=[], containerd=NULL, unavailable=[sentence], unreadable=[], sampler=NULL, files=[])
 
 
 def _compress(folder: str, name: str) -> str:

@@ -55,7 +55,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 REQUIRED_IF = [("state", "started", ["run_id", "processes"])]
 
 
-def start(params: dict[str, t.Any]) -> dict[str, t.Any]:
+def start(params: dict[str, t.Any]) -> dict[str, object]:
     """Validate the options and start a sampler (state=started)."""
     targets = [Target(**raw) for raw in params["processes"]]
     for target in targets:
@@ -97,7 +97,7 @@ def start(params: dict[str, t.Any]) -> dict[str, t.Any]:
         )
     )
     syncs = sampler.sync_times(params["dir"])
-    result = {
+    result: dict[str, object] = {
         "changed": True,
         "pid": pid,
         "ended": replaced_run_id,
@@ -114,7 +114,7 @@ def start(params: dict[str, t.Any]) -> dict[str, t.Any]:
     return result
 
 
-def run(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
+def run(params: dict[str, t.Any], check_mode: bool) -> dict[str, object]:
     """Return the module's result."""
     try:
         if check_mode:

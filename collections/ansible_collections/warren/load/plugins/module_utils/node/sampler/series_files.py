@@ -11,6 +11,7 @@ import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 
+from ...records.measurements.processes import MetricRange
 from ...records.unreadable import UnreadableTally
 from ...text.csv_cells import parse_cell, unescape_formula
 from . import resource_sampling
@@ -87,15 +88,17 @@ def read_series(path: str, on_unreadable: Callable[[str], None] = _ignore) -> di
     return series_by_name
 
 
-def read_metrics(path: str, on_unreadable: Callable[[str], None] = _ignore) -> dict[str, dict[str, dict[str, float]]]:
-    """Return each metric's first, last and highest value in metrics.csv: ``{process: {metric: {start, end, max}}}``."""
-    metrics: dict[str, dict[str, dict[str, float]]] = {}
+def read_metrics(path: str, on_unreadable: Callable[[str], None] = _ignore) -> dict[str, dict[str, MetricRange]]:
+    """Return each metric's first, last and highest value in metrics.csv, by process and metric."""
+    ranges: dict[str, dict[str, tuple[float, float, float]]] = {}  # tuples are faster, and a file has many lines
     for _time, name, metric, value in _metric_lines(path, on_unreadable):
         if value is not None:
-            summary = metrics.setdefault(name, {}).setdefault(metric, {"start": value, "end": value, "max": value})
-            summary["end"] = value
-            summary["max"] = max(summary["max"], value)
-    return metrics
+            start, _end, highest = ranges.setdefault(name, {}).get(metric, (value, value, value))
+            ranges[name][metric] = start, value, max(highest, value)
+    return {
+        name: {metric: MetricRange(start=start, end=end, max=highest) for metric, (start, end, highest) in own.items()}
+        for name, own in ranges.items()
+    }
 
 
 def read_metric(path: str, metric: str) -> dict[str, dict[float, float | None]]:

@@ -11,12 +11,9 @@ from __future__ import annotations
 
 import json
 import re
-from typing import TYPE_CHECKING
 
+from ...records.sampling import StartError
 from ...text import failure_reasons, untrusted
-
-if TYPE_CHECKING:
-    from .row_types import StartError
 
 MAX_REASONS, REASONS_RETURNED = 500, 10
 MAX_IDS = 200  # for each reason
@@ -63,14 +60,14 @@ class StartErrors:
             return False
         reason = failure_reasons.generalise(_TASK.sub("", text))
         if reason in self._by_reason or len(self._by_reason) < (MAX_REASONS if certain else MAX_REASONS // 2):
-            row = self._by_reason.setdefault(reason, {"text": reason, "count": 0, "ids": [], "certain": certain})
-            row["count"] += 1
-            row["ids"] += sorted({full_id[:ID_CHARS] for full_id in ids})[: MAX_IDS - len(row["ids"])]
+            row = self._by_reason.setdefault(reason, StartError(text=reason, count=0, ids=[], certain=certain))
+            row.count += 1
+            row.ids = [*row.ids, *sorted({full_id[:ID_CHARS] for full_id in ids})][:MAX_IDS]
         return certain
 
     def rows(self) -> list[StartError]:
         """Return the most frequent reasons, those that are certain first."""
-        return sorted(self._by_reason.values(), key=lambda row: (not row["certain"], -row["count"]))[:REASONS_RETURNED]
+        return sorted(self._by_reason.values(), key=lambda row: (not row.certain, -row.count))[:REASONS_RETURNED]
 
 
 def _parse(line: str) -> tuple[str, str, str]:

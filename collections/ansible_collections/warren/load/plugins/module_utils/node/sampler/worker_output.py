@@ -7,14 +7,11 @@ from __future__ import annotations
 
 import os
 import re
-from typing import TYPE_CHECKING
 
+from ...records.sampling import WorkerLog
 from ..processes import warren_nodes
 from ..system import journald, process_table
 from . import log_lines
-
-if TYPE_CHECKING:
-    from .row_types import WorkerLog
 
 STDERR = "{} stderr"  # the name of the log position in a worker's stderr, if that goes to a file of its own
 _DOCKER = re.compile(r"/docker[-/]([0-9a-f]{12})")
@@ -35,15 +32,15 @@ def summarise(
     logs = (counts, log_lines.count_since(stderr) if stderr else None)
     reasons = [row for log in logs if log for row in log.start_errors.rows()]
     output_kind, location = _destination(pid, log_positions[name].path if name in log_positions else "")
-    return {
-        "name": name,
-        "node_id": (warren_nodes.command(pid).node_id if pid else "") or name,
-        "pid": pid,
-        "read": counts is not None,
-        "output": output_kind,
-        "place": location,
-        "reasons": reasons,
-    }
+    return WorkerLog(
+        name=name,
+        node_id=(warren_nodes.command(pid).node_id if pid else "") or name,
+        pid=pid,
+        read=counts is not None,
+        output=output_kind,
+        place=location,
+        reasons=reasons,
+    )
 
 
 def _destination(pid: int | None, log: str) -> tuple[str, str]:

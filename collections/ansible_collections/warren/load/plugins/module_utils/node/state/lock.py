@@ -50,7 +50,7 @@ class Lock:
     clock: float = 0.0
     silence: float = LEASE_TIMEOUT
     # Identifies the owner's process, which can be checked only on the owner's machine.
-    controller: dict[str, Any] | None = None
+    controller: dict[str, object] | None = None
 
     def stale_reason(self, now: float, runs_dir: str | None = None, ended_run_id: str | None = None) -> str | None:
         """Return why the lock is stale, or None if it is still valid. ``now`` is the uptime in seconds.
@@ -139,7 +139,7 @@ def read(path: str) -> Lock | None:
     """
     try:
         with state_folder.open_trusted(path) as stream:
-            raw: Any = json.load(stream)
+            raw = json.load(stream)
         return _from_old_format(raw) if "host" in raw else Lock(**raw)
     except (FileNotFoundError, NotADirectoryError, ValueError, TypeError, KeyError):
         return None

@@ -14,8 +14,9 @@ import re
 import threading
 import zipfile
 from collections.abc import Iterator, Mapping
+from importlib.machinery import SourceFileLoader
 from types import ModuleType
-from typing import Any
+from typing import cast
 
 FROM_IMPORT = re.compile(rb"^from [\w.]+ import (?:\([^)]*\)|.*)", re.MULTILINE)
 UNCHECKED = b"\x01" + bytes(11)  # the flags and hash of a .pyc file that is not compared with its source (PEP 552)
@@ -82,11 +83,10 @@ def _imported_modules(module: ModuleType) -> Iterator[ModuleType]:
 
 def _bytecode(module: ModuleType) -> bytes:
     """Return a .pyc file, without which Python would compile each source in a zip archive twice."""
-    loader: Any = module.__loader__
+    loader = cast(SourceFileLoader, module.__loader__)  # or a zipimporter, which has the same methods
     return importlib.util.MAGIC_NUMBER + UNCHECKED + marshal.dumps(loader.get_code(module.__name__))
 
 
 def source(module: ModuleType) -> bytes:
     """Return a module's source code, even if it was loaded from a zip archive, as Ansible modules are."""
-    loader: Any = module.__loader__
-    return bytes(loader.get_data(module.__file__))
+    return cast(SourceFileLoader, module.__loader__).get_data(str(module.__file__))

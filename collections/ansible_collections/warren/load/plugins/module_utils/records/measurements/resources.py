@@ -32,6 +32,7 @@ from ..figures import (
 )
 from ..record import ABSENT, Record
 from ..shapes import Doc, Unit
+from ..step import CallCounts
 from ..unreadable import Unreadable
 from .processes import CountRate, KilobytesFigure, MemoryRate, PeakPhase, ProcessRow, SamplerRow
 
@@ -205,7 +206,7 @@ class HollowStats(Record):
     errors: Counts = ABSENT
     rss_bytes: Bytes = ABSENT
     cpu_seconds: Seconds = ABSENT
-    rpcs: t.Annotated[Mapping[str, Mapping[str, object]], Doc("Only in a sampler's result.")] = ABSENT
+    rpcs: t.Annotated[Mapping[str, CallCounts], Doc("Only in a sampler's result.")] = ABSENT
 
 
 class Published(Record):

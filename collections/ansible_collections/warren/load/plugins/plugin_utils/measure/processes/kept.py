@@ -12,11 +12,11 @@ import typing as t
 
 from ....module_utils.node.sampler.retention import GOROUTINES, OPEN_FILES
 from ....module_utils.records.measurement import lookup, rows_at, text_at, tree_at
+from ....module_utils.records.measurements.processes import Retained
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from ....module_utils.node.sampler.row_types import Retained
     from ...results.model import Measurements
 
 UNITS = {GOROUTINES: "goroutines", OPEN_FILES: "files"}

@@ -54,7 +54,9 @@ def watched(monkeypatch, stdout, stderr=""):
     lines: list[str] = []
     tally = UnreadableTally()
     containerd_events.EventRecorder(lines.append)._follow("")
-    return {life[0]: life[1:] for life in containerd_events.parse_lifetimes(lines, tally.add)["lives"]}, tally.rows()
+    return {
+        life[0]: list(life[1:]) for life in containerd_events.parse_lifetimes(lines, tally.add)["lives"]
+    }, tally.rows()
 
 
 def test_every_supported_series_is_recorded():
@@ -179,11 +181,11 @@ def test_lines_become_lives():
     assert told == {
         "since": 10.0,
         "until": None,
-        "silent": [[15.0, 17.0, "it has ended, and more"], [19.0, None, "gone"]],
+        "silent": [(15.0, 17.0, "it has ended, and more"), (19.0, None, "gone")],
         "lives": [
-            ["old", None, 12.0, None, False],
-            ["runs", None, None, None, False],
-            ["a", 13.0, 14.6, 137, True],
+            ("old", None, 12.0, None, False),
+            ("runs", None, None, None, False),
+            ("a", 13.0, 14.6, 137, True),
         ],
     }
 
@@ -210,8 +212,8 @@ def test_a_containerd_that_is_not_there_is_silent_once(tmp_path, monkeypatch):
 @pytest.mark.parametrize("order", [1, -1])
 def test_a_container_that_was_listed_before_it_started_has_not_died(order):
     lines = ["12,seen,a,stopped", "12.5,start,a,"][::order]
-    assert containerd_events.parse_lifetimes(lines)["lives"] == [["a", 12.5, None, None, False]]
-    assert containerd_events.parse_lifetimes([*lines, "40,seen,a,stopped"])["lives"] == [["a", 12.5, 40.0, None, False]]
+    assert containerd_events.parse_lifetimes(lines)["lives"] == [("a", 12.5, None, None, False)]
+    assert containerd_events.parse_lifetimes([*lines, "40,seen,a,stopped"])["lives"] == [("a", 12.5, 40.0, None, False)]
 
 
 def test_a_watch_that_is_full_says_so(monkeypatch):

@@ -10,7 +10,7 @@ import sys
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node.processes import supervision
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import row_types, sampler, series_files
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import row_figures, sampler, series_files
 
 NONE = (None, None)
 
@@ -52,8 +52,8 @@ def made(sizes, *, step=1.0, life=(7, "a")):
     return series_files.ProcessSeries(
         times=[1000 + step * index for index in range(count)],
         identities=[life] * count,
-        rss=[int(size * row_types.MEGABYTE) for size in sizes],
-        private=[int(size * row_types.MEGABYTE) for size in sizes],
+        rss=[int(size * row_figures.MEGABYTE) for size in sizes],
+        private=[int(size * row_figures.MEGABYTE) for size in sizes],
         cpu=[0.5 * index for index in range(count)],
         open_files=[5] * count,
         threads=[2] * count,

@@ -21,6 +21,11 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
     sampler,
 )
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.series_files import ProcessSeries
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.processes import (
+    ProcessRow,
+    Rise,
+)
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.captured import MEMBER
 from ansible_collections.warren.load.tests.support.loopback_http import serving
 
@@ -144,8 +149,13 @@ def test_captures_are_bounded(tmp_path, pprof, monkeypatch, limit, value, kept):
 
 @pytest.mark.parametrize(("ended", "paths"), [(False, ["goroutine", "heap"]), (True, [])])
 def test_what_kept_rising_is_captured_after_the_run(tmp_path, pprof, ended, paths):
-    row = {"pid": os.getpid(), "ended": ended, "cpu_share": None, "rises": {"goroutines": {}, "memory": {}}}
-    sampler._capture_suspects(captures.Captures(str(tmp_path), {}), pprof.target, row)
+    row = {
+        "pid": os.getpid(),
+        "ended": ended,
+        "cpu_share": None,
+        "rises": dict.fromkeys(("goroutines", "memory"), Rise(first=1, last=99)),
+    }
+    sampler._capture_suspects(captures.Captures(str(tmp_path), {}), pprof.target, load(ProcessRow, row))
     assert pprof.paths == paths
 
 
@@ -193,5 +203,5 @@ def test_a_cpu_profile_that_another_one_prevents_is_no_error(tmp_path, pprof):
 @pytest.mark.parametrize(("cpu", "paths"), [(5.0, []), (100.0, [f"profile?seconds={sampler.COST_PROFILE_SECONDS}"])])
 def test_only_a_busy_process_is_profiled_after_the_run(tmp_path, pprof, cpu, paths):
     row = {"pid": os.getpid(), "ended": False, "cpu_share": {"value": cpu}}
-    sampler._capture_suspects(captures.Captures(str(tmp_path), {}), pprof.target, row)
+    sampler._capture_suspects(captures.Captures(str(tmp_path), {}), pprof.target, load(ProcessRow, row))
     assert pprof.paths == paths

@@ -17,6 +17,9 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
     sampler,
 )
 from ansible_collections.warren.load.plugins.module_utils.node.system import process_table
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.processes import (
+    MetricRange,
+)
 
 from .conftest import NONE, start
 
@@ -75,7 +78,7 @@ def test_without_proc_nothing_is_reported(tmp_path, monkeypatch):
 
 
 def test_bytes_written_are_unknown_after_a_restart():
-    metrics = {disk_and_network.WRITTEN: {"start": 1 << 20, "end": 5 << 20, "max": 5 << 20}}
+    metrics = {disk_and_network.WRITTEN: MetricRange(start=1 << 20, end=5 << 20, max=5 << 20)}
     assert disk_and_network.disk_row([], metrics, 0)["written"]["value"] == 4
     assert disk_and_network.disk_row([], metrics, 1) == {}
 

@@ -14,6 +14,9 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
     process_rows,
 )
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.resource_sampling import Target
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.processes import (
+    MetricRange,
+)
 
 from .conftest import NONE, made
 
@@ -21,7 +24,7 @@ from .conftest import NONE, made
 def test_peak_and_end():
     known = made([10, 30, 20])
     known.cpu = [1.0, 1.1, 1.9]
-    row = process_rows.row_from_samples(Target("m"), known, {"go_goroutines": {"start": 5, "end": 7, "max": 9}}, NONE)
+    row = process_rows.row_from_samples(Target("m"), known, {"go_goroutines": MetricRange(start=5, end=7, max=9)}, NONE)
     assert (row["rss"]["value"], row["rss_peak"]["value"]) == (20, 30)
     assert (row["cpu"]["value"], row["cpu_share"]["value"], row["cpu_share_peak"]["value"]) == (0.9, 45, 80)
     assert (row["goroutines"], row["goroutines_peak"]) == (7, 9)
@@ -57,7 +60,7 @@ def test_the_result_does_not_grow_with_time(tmp_path):
 
 def test_from_a_page_alone():
     def page(*values):
-        return dict(zip(("start", "end", "max"), values, strict=True))
+        return MetricRange(**dict(zip(("start", "end", "max"), values, strict=True)))
 
     pages = {
         "process_resident_memory_bytes": page(1 << 20, 3 << 20, 5 << 20),
@@ -69,7 +72,7 @@ def test_from_a_page_alone():
     row = process_rows.row_from_metrics(target, pages)
     assert (row["rss"]["value"], row["rss_peak"]["value"], row["cpu"]["value"]) == (3, 5, 2.5)
     assert (row["source"], row["restarts"], row["open_files_peak"]) == ("metrics", 1, 6)
-    assert "Only the metrics page" in data_gaps.missing_data_notes(target, {**row, "log": None})[0]
+    assert "Only the metrics page" in data_gaps.missing_data_notes(target, row)[0]
     assert process_rows.row_from_metrics(target, {}) is None
 
 
@@ -82,6 +85,8 @@ def test_mapped_files_are_taken_at_the_peak():
 @pytest.mark.parametrize(("last", "leaks"), [(254, False), (1000, True)])
 def test_the_goroutines_that_stop_a_hybrid_manager_s_containers_are_no_leak(last, leaks):
     known = made([30] * 30)
-    pages = {name: {"end": 29.0, "max": 30.0} for name in ("containers", "containers_bytes", "shims_bytes")}
+    pages = {
+        name: MetricRange(start=0.0, end=29.0, max=30.0) for name in ("containers", "containers_bytes", "shims_bytes")
+    }
     row = process_rows.row_from_samples(Target("m"), known, pages, NONE, {known.times[0]: 45, known.times[9]: last})
     assert ("goroutines" in row["rises"]) == leaks

@@ -33,6 +33,9 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
 )
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.resource_sampling import Sampler, Target
 from ansible_collections.warren.load.plugins.module_utils.node.system import process_table, standalone
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.processes import (
+    ProcessRow,
+)
 
 from .conftest import NONE
 
@@ -339,7 +342,7 @@ def test_a_manager_has_its_raft_commits(tmp_path, program, watch, monkeypatch):
     watching = watch(tmp_path / "s", Target("m", pid_file=program(), metrics_url="http://manager.test/metrics"))
     for now in (100.0, 105.0):
         watching.tick(now, pages=True)
-    rows = [{"name": "m", "kind": "manager"}]
+    rows = [ProcessRow(name="m", kind="manager")]
     process_rows.add_counters(rows, series(tmp_path / "s"), str(tmp_path / "s/metrics.csv"))
     found = [
         [value for _at, value in counters.decode(rows[0]["counters"][counter])[0]]
@@ -355,7 +358,7 @@ def test_a_manager_has_its_counters_for_every_page(tmp_path, program, watch, mon
     watching = watch(tmp_path / "s", Target("m", pid_file=program(), metrics_url="http://manager.test/metrics"))
     for now in (100.0, 105.0, 110.0):
         watching.tick(now, pages=True)
-    rows = [{"name": "m", "kind": "manager"}]
+    rows = [ProcessRow(name="m", kind="manager")]
     process_rows.add_counters(rows, series(tmp_path / "s"), str(tmp_path / "s/metrics.csv"))
     (allocated,), (cpu,) = (counters.decode(rows[0]["counters"][name]) for name in ("allocated", "cpu"))
     assert [size for _when, size in allocated] == [1e9, 1e9, 1e9 + 1]

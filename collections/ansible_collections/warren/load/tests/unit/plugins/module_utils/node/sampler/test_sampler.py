@@ -18,6 +18,10 @@ from ansible_collections.warren.load.plugins.module_utils.node.processes import 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import data_gaps, resource_sampling, sampler
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.resource_sampling import Target
 from ansible_collections.warren.load.plugins.module_utils.node.system import process_table
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.processes import (
+    ProcessRow,
+)
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.module_utils.text.units import all_of
 
 from .conftest import NONE, start
@@ -32,8 +36,8 @@ def test_the_page_of_another_manager_is_not_taken_for_its_own(tmp_path, program)
         target = Target("m", pid_file=pid_file, metrics_url=url)
         assert resource_sampling.serves_metrics_page(target, supervision.read_record(pid_file).pid) is False
         assert resource_sampling.serves_metrics_page(target, os.getpid()) is True
-        row = {"source": "/proc", "log": {}, "goroutines": None, "pid": supervision.read_record(pid_file).pid}
-        assert "belongs to another process" in data_gaps.missing_data_notes(target, row)[0]
+        row = {"source": "/proc", "log": {"error": 0}, "goroutines": None, "pid": supervision.read_record(pid_file).pid}
+        assert "belongs to another process" in data_gaps.missing_data_notes(target, load(ProcessRow, row))[0]
 
 
 def test_sentences_name_everybody_at_once():

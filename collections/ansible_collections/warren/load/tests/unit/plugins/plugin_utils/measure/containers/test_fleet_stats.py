@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.fleet_stats import stats_between
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.resources import HollowStats
 from ansible_collections.warren.load.plugins.plugin_utils.measure.containers.fleet_stats import merge_stats
 
 
@@ -18,8 +19,8 @@ def test_counts_are_added_and_the_rest_is_of_the_fleet_that_missed_most():
 
 
 def test_missed_deadlines_by_node_are_those_of_this_run_in_all_fleets():
-    before = {"pid": 1, "missed_by": {"polls": {"a": 5}}}
-    first = stats_between(before, {"pid": 1, "missed_by": {"polls": {"a": 6}}})
+    before = HollowStats(pid=1, missed_by={"polls": {"a": 5}})
+    first = stats_between(before, HollowStats(pid=1, missed_by={"polls": {"a": 6}}))
     assert merge_stats([first, {"pid": 2, "missed_by": {"polls": {"b": 2}}}])["missed_by"] == {
         "polls": {"a": 1, "b": 2}
     }

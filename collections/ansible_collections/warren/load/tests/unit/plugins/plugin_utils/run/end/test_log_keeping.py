@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node.inspection import diagnostics
+from ansible_collections.warren.load.plugins.module_utils.node.processes.targets import Target
 from ansible_collections.warren.load.plugins.plugin_utils.report import banner, reports
 from ansible_collections.warren.load.plugins.plugin_utils.results import node_logs
 from ansible_collections.warren.load.plugins.plugin_utils.run.end import log_keeping
@@ -86,7 +87,7 @@ def test_only_the_logs_of_this_cluster_are_kept(concluded, tmp_path):
         os.utime(nodes / name, (0, (nodes / name).stat().st_mtime - age))
 
     def evidence(arguments):
-        specs = [{"name": n.name, "log_file": f"{n}/log", "pid_file": f"{n}/pid.json"} for n in nodes.iterdir()]
+        specs = [Target(n.name, log_file=f"{n}/log", pid_file=f"{n}/pid.json") for n in nodes.iterdir()]
         diagnostics.pack_recent_logs(specs, 60, arguments["fetch_to"])
         return {"fetched": arguments["fetch_to"]}
 
