@@ -24,6 +24,7 @@ from ..plugin_utils.ansible_glue import ansible_compat
 from ..plugin_utils.ansible_glue.ansible_compat import DataLoader
 from ..plugin_utils.ansible_glue.command_line import FROM_PARENT, advice_without, with_sudo
 from ..plugin_utils.ansible_glue.variables import Variables, magic_variables
+from ..plugin_utils.deploy import libraries
 from ..plugin_utils.display.wording import display_path
 from ..plugin_utils.phases import PHASES, USER_TASKS
 from ..plugin_utils.plan import scenario_files, selection
@@ -61,6 +62,8 @@ class ActionModule(_fail.ActionModule):
             Display().warning(warning)  # Ansible prints equal warnings only once
         if options["playbook"] not in READ_ONLY_PLAYBOOKS:
             ansible_compat.check_action_api(self)
+        if refusal := libraries.refusal(options["playbook"]):
+            return super().act({"msg": refusal}, task_vars)
         problems = [SettingsProblem(error, True) for error in options["errors"]]
         # Run the check on the first host only, because a user's play may import the `cluster` role on every host.
         if magic_variables(task_vars)["inventory_hostname"] == magic_variables(task_vars)["ansible_play_batch"][0]:

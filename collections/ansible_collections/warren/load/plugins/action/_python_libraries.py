@@ -11,6 +11,7 @@ from pathlib import Path
 
 from ..module_utils.node.state.state_folder import StateFolderError
 from ..plugin_utils.actions.delivery import DeliveringAction
+from ..plugin_utils.ansible_glue import shell
 from ..plugin_utils.deploy import wheels
 from ..plugin_utils.settings.cluster.inventory import NETNS_CONNECTION
 
@@ -33,7 +34,8 @@ class ActionModule(DeliveringAction):
         options = self.validate_argument_spec(SPEC)[1]
         requirements = options["requirements"]
         on_controller = getattr(self._connection, "transport", "") in ("local", NETNS_CONNECTION)
-        if on_controller and not options["python"] and wheels.are_installed(requirements):
+        uses_own_python = on_controller and not options["python"]
+        if uses_own_python and wheels.are_installed(requirements):
             return {"changed": False, "python": sys.executable}
         try:
             source = wheels.Source(requirements, Path(options["cache"]), options["wheels"] and Path(options["wheels"]))
@@ -44,5 +46,8 @@ class ActionModule(DeliveringAction):
                 return result
             archive, sha256 = source.get_archive(str(target_platform))
         except (wheels.WheelsError, StateFolderError) as error:
-            return {"failed": True, "msg": str(error)}
+            if not (uses_own_python and isinstance(error, wheels.WheelsError)):
+                return {"failed": True, "msg": str(error)}
+            message = f"{str(error).removesuffix('.')}, or install them for Ansible's Python"
+            return {"failed": True, "msg": shell.with_command(message, shell.pip_install(*requirements))}
         return self.deliver(str(archive), "The load engine's libraries", {**arguments, "sha256": sha256}, task_vars)

@@ -26,6 +26,7 @@ from ..plugin_utils.ansible_glue.ansible_compat import load_extra_vars, vars_of_
 from ..plugin_utils.compare import gate, sizes
 from ..plugin_utils.compare.reports import one_set, two_sets
 from ..plugin_utils.compare.reports.set_report import SetReport, printed_lines, write_all
+from ..plugin_utils.deploy import wheels
 from ..plugin_utils.display.wording import display_path
 from ..plugin_utils.plan.scenario_files import ScenarioError
 from ..plugin_utils.qualify import overall_verdict, part_namespaces, parts, scorecard
@@ -57,7 +58,7 @@ from ..plugin_utils.series.record import (
     Attempt,
     Series,
 )
-from ..plugin_utils.series.round_host import Result, RoundHost
+from ..plugin_utils.series.round_host import Result, RoundHost, install_libraries
 from ..plugin_utils.series.round_runner import DEFAULTS, TRACES, Rounds
 from ..plugin_utils.series.side_by_side import SideBySide, has_pending_rounds
 from ..plugin_utils.settings.declarations import PREFIX
@@ -114,6 +115,10 @@ class ActionModule(ControllerAction):
             running.append({"node": "sandbox", "name": "sandbox", "pid": 0, "labels": labels})
         request.check_cluster(given.kind, cluster, running)
         has_leftovers = {node.get("labels", {}).get("run") for node in running} == {"yes"}
+        if cluster["local"] and not (self._task.check_mode or wheels.are_installed(cluster["requirements"])):
+            # Each run would otherwise try to fetch them, and fail in the same way.
+            call = functools.partial(self._call, task_vars)
+            install_libraries(call, cluster, (task_vars, self._templar, self._loader))
         if given.kind == "qualify":
             return self._qualify(given.only_parts, has_leftovers=has_leftovers, task_vars=task_vars)
         return self._repeat_or_compare(cluster, given, has_leftovers=has_leftovers, task_vars=task_vars)

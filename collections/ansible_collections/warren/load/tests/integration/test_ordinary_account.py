@@ -95,7 +95,6 @@ def test_an_installation_outside_the_checkout(user):
     user.environment["PATH"] = f"{user.home}/venv/bin:{user.environment['PATH']}"
     user.environment["PIP_COMPILE"] = "no"  # like uv, so that root finds files without bytecode
     user.run(line(README, "pip install"), online=True)
-    user.run("pip install -qr collections/ansible_collections/warren/load/requirements.txt", online=True)
     user.run(f"{line(README, 'collection build')}\nmv warren-load-*.tar.gz ~")
     user.folder = user.home
     from_git = line(COLLECTION / "README.md", "git+https")

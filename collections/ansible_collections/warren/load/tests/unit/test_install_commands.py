@@ -9,7 +9,7 @@ import re
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.run.cluster_lookup import requirements
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.libraries import LIBRARIES, for_generators
 from ansible_collections.warren.load.tests.support.documented import COLLECTION, README, command
 
 
@@ -18,10 +18,15 @@ def names(lines):
 
 
 @pytest.mark.parametrize("page", [README, COLLECTION / "README.md"], ids=["repository", "collection"])
-def test_the_controller_gets_what_is_not_downloaded_later(page):
+def test_the_controller_gets_every_library(page):
     needed = names((COLLECTION / "requirements.txt").read_text(encoding="utf-8").splitlines())
-    assert needed - names(requirements()) - names(command(page, "pip install", "ansible-core")) == set()
+    assert needed - names(command(page, "pip install", "ansible-core")) == set()
+
+
+@pytest.mark.parametrize("file", ["requirements.txt", "meta/ee-requirements.txt"])
+def test_every_requirement_says_what_needs_it(file):
+    assert names((COLLECTION / file).read_text(encoding="utf-8").splitlines()) == set(LIBRARIES)
 
 
 def test_the_folder_of_wheels_gets_every_library():
-    assert names(requirements()) - names(command(COLLECTION / "roles/generator/README.md", "pip download")) == set()
+    assert names(for_generators()) - names(command(COLLECTION / "roles/generator/README.md", "pip download")) == set()

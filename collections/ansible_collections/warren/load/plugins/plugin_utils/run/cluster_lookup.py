@@ -22,7 +22,8 @@ from ...module_utils.node.state import state_folder
 from ..ansible_glue.ansible_compat import DataLoader, load_extra_vars, raw_host_vars, unless_omitted
 from ..ansible_glue.command_line import FROM_PARENT
 from ..ansible_glue.variables import Variables, magic_variables
-from ..paths import COLLECTION, caller_folder, results_home
+from ..deploy import libraries
+from ..paths import caller_folder, results_home
 from ..plan import fault_steps, scenario_files
 from ..settings import cluster_facts, evaluation
 from ..settings.cluster import former_state, sandbox_network
@@ -56,7 +57,6 @@ REGISTERED_ONCE = ("cluster_login",)
 _settled_cache: dict[str, dict[str, object]] = {}
 _found_once_cache: dict[tuple[str, str], object] = {}
 IGNORE_RUNNING = "_load_ignore_running"  # a variable: derive the settings as if no sandbox were running
-CONTROLLER_ONLY = ("ansible", "junit-xml", "plotly")
 
 
 def running_nodes(directory: str) -> list[RunningNode]:
@@ -149,13 +149,6 @@ def _forget_changed_hosts(_count: int) -> None:
     _settled_cache.clear()
 
 
-def requirements() -> list[str]:
-    """Return the Python packages that a load generator needs: requirements.txt without the controller-only ones."""
-    with open(os.path.join(COLLECTION, "requirements.txt"), encoding="utf-8") as stream:
-        lines = [line.split("#")[0].strip() for line in stream]
-    return [line for line in lines if line and not line.startswith(CONTROLLER_ONLY)]
-
-
 def derive(
     variables: Variables, templar: Templar, loader: DataLoader, changes: Mapping[str, object] | None = None
 ) -> Settings:
@@ -178,7 +171,7 @@ def derive(
         host_vars=HostVariables(host_vars, evaluation.Values.of(variables)),
         environment=os.environ,
         playbook_python=magic_variables(variables)["ansible_playbook_python"],
-        requirements=requirements(),
+        requirements=libraries.for_generators(),
         results_home=results_home(),
         root=state_folder.is_root(),
         is_base=bool(variables.get("_load_is_base")),

@@ -86,7 +86,7 @@ class RoundHost:
         self._require("_simulator_archive", {"dest": simulator})
         facts = self._require("host_info", {"name": self._name, "path": cluster["state_dir"]})["host"]
         facts = {key: fact for key, fact in facts.items() if key not in INTERNAL}
-        return Installed(self._install_libraries(), simulator, programs, facts)
+        return Installed(install_libraries(self._call, cluster, self._context), simulator, programs, facts)
 
     def _install(self, program: SideProgram) -> Result:
         if program.source == SIMULATOR:
@@ -100,20 +100,6 @@ class RoundHost:
         return {key: result[key] for key in ("path", "sha256", "dialect", "flags")} | {
             "version": parse_version(result["version"])
         }
-
-    def _install_libraries(self) -> str:
-        """Do what the role `generator` does, and return the Python that has the libraries."""
-        default, cluster = role_defaults("generator", self._cluster, self._context), self._cluster
-        if "generator_python" in self._context[0]:
-            return str(default("generator_python"))
-        optional = {"wheels": cluster["wheels"], "python": default("generator_base_python")}
-        arguments = {
-            "requirements": default("generator_requirements"),
-            "dest": cluster["libraries_dir"],
-            "cache": cluster["packed_dir"],
-            **{name: value for name, value in optional.items() if value},
-        }
-        return str(self._require("_python_libraries", arguments)["python"])
 
     def run(self, spec: Spec, on_status: Callable[[Result], None]) -> dict[str, SideResult]:
         """Run a round, and return each side's result. Raises StoppedError if a failure is not Warren's fault."""
@@ -129,8 +115,26 @@ class RoundHost:
             self._call("_round_host", {"state": "absent", **self._paths})
 
     def _require(self, module: str, arguments: Result) -> Result:
-        """Run a module on the host, and return its result. Raises ResultsError if it fails."""
-        result = self._call(module, arguments)
-        if result.get("failed"):
-            raise ResultsError(str(result.get("msg")))
-        return result
+        return _require(self._call(module, arguments))
+
+
+def install_libraries(call: Modules, cluster: Settings, context: Context) -> str:
+    """Do what the role `generator` does, and return the Python that has the libraries. Raises ResultsError."""
+    default = role_defaults("generator", cluster, context)
+    if "generator_python" in context[0]:
+        return str(default("generator_python"))
+    optional = {"wheels": cluster["wheels"], "python": default("generator_base_python")}
+    arguments = {
+        "requirements": default("generator_requirements"),
+        "dest": cluster["libraries_dir"],
+        "cache": cluster["packed_dir"],
+        **{name: value for name, value in optional.items() if value},
+    }
+    return str(_require(call("_python_libraries", arguments))["python"])
+
+
+def _require(result: Result) -> Result:
+    """Return a module's result. Raises ResultsError if the module failed."""
+    if result.get("failed"):
+        raise ResultsError(str(result.get("msg")))
+    return result

@@ -316,6 +316,29 @@ def act(load):
     return run
 
 
+@pytest.mark.parametrize(
+    ("playbook", "module", "package"),
+    [
+        *((playbook, "jmespath", "jmespath") for playbook in ("run", "repeat", "ab", "qualify")),
+        *((playbook, "re2", "google-re2") for playbook in ("run", "ab", "report", "compare", "capture-profiles")),
+        ("profile-view", "google.protobuf", "protobuf"),
+    ],
+)
+def test_a_playbook_is_refused_without_a_library_that_it_needs(act, monkeypatch, playbook, module, package):
+    monkeypatch.setitem(sys.modules, module, None)
+    result = act(playbook)
+    sentence, command = result["msg"].splitlines()
+    assert result["failed"]
+    assert f"lacks {package}, which" in sentence
+    assert re.search(rf"python\S* -m pip install '{package}>=[\d.]+'$", command)
+
+
+@pytest.mark.parametrize(("playbook", "module"), [("cleanup", "jmespath"), ("report", "jmespath"), ("run", "plotly")])
+def test_a_playbook_runs_without_a_library_that_it_can_spare(act, monkeypatch, playbook, module):
+    monkeypatch.setitem(sys.modules, module, None)
+    assert not act(playbook).get("failed")
+
+
 @pytest.fixture
 def ordinary_user(monkeypatch, plain_shell):
     monkeypatch.setattr("os.geteuid", lambda: 4242)

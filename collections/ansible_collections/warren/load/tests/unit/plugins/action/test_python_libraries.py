@@ -31,9 +31,9 @@ def install(tmp_path, monkeypatch):
 
     monkeypatch.setattr(wheels.Source, "_fetch", fetch)
 
-    def run(*replies, check=False):
+    def run(*replies, check=False, transport="ssh"):
         arguments = {"requirements": ["jmespath"], "dest": "/libraries", "cache": str(tmp_path / "cache")}
-        action = make_action(python_libraries, arguments, check=check, transport="ssh")
+        action = make_action(python_libraries, arguments, check=check, transport=transport)
         action._execute_module = module = Mock(side_effect=[dict(reply) for reply in replies])
         action._make_tmp_path, action._transfer_file = lambda: str(tmp_path), shutil.copy
         action._fixup_perms2 = action._remove_tmp_path = Mock()
@@ -58,6 +58,14 @@ def test_nothing_is_fetched_for_a_host_that_has_them(install, tmp_path):
 def test_nothing_is_fetched_in_check_mode(install, tmp_path):
     assert install({"changed": True, "missing": LINUX}, check=True)[0] == {"changed": True}
     assert list(tmp_path.iterdir()) == []
+
+
+def test_a_controller_that_cannot_fetch_them_gets_the_pip_command(install, monkeypatch):
+    monkeypatch.setattr(wheels, "_installed_version", lambda _name: "")
+    monkeypatch.setattr(wheels.Source, "_fetch", Mock(side_effect=wheels.WheelsError("No index: name one.")))
+    sentence, command = install({"missing": LINUX}, transport="local")[0]["msg"].splitlines()
+    assert sentence == "No index: name one, or install them for Ansible's Python:"
+    assert command.endswith(" -m pip install jmespath")
 
 
 def test_a_platform_without_wheels_is_one_sentence(install):

@@ -16,6 +16,7 @@ from xml.etree import ElementTree
 import pytest
 
 from ansible_collections.warren.load.plugins.action import _series
+from ansible_collections.warren.load.plugins.plugin_utils.deploy import wheels
 from ansible_collections.warren.load.plugins.plugin_utils.qualify import machine_needs
 from ansible_collections.warren.load.plugins.plugin_utils.run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.series import method, supervisor
@@ -92,6 +93,15 @@ def playbook(tmp_path, monkeypatch):
 def test_ab_refuses_a_single_binary_and_names_its_own_options(playbook, setting, instead):
     playbook.typed[setting] = "anything"
     assert playbook.run("ab") == {"failed": True, "msg": f"{setting} has no effect here: give {instead} instead."}
+
+
+@pytest.mark.parametrize("kind", list(ARGUMENTS))
+def test_a_series_is_refused_once_if_the_engines_libraries_cannot_be_had(playbook, monkeypatch, tmp_path, kind):
+    monkeypatch.setattr(wheels, "_installed_version", lambda _name: "")
+    refusal = {"failed": True, "msg": "There is no package index."}
+    monkeypatch.setattr(_series.ActionModule, "_call", lambda *_arguments: refusal)
+    assert playbook.run(kind) == refusal
+    assert (playbook.jobs, list(tmp_path.iterdir())) == ([], [])
 
 
 @pytest.mark.parametrize("kind", ["ab", "qualify"])

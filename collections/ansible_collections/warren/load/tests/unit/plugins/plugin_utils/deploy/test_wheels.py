@@ -18,8 +18,8 @@ import pytest
 from ansible.utils.display import Display
 
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import wheels
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.libraries import for_generators
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.wheels import Source, WheelsError
-from ansible_collections.warren.load.plugins.plugin_utils.run.cluster_lookup import requirements
 from ansible_collections.warren.load.tests.support.loopback_http import package_index
 
 DEBIAN, UBUNTU = "glibc 2.36", "glibc 2.39"
@@ -169,7 +169,7 @@ def test_an_index_gives_the_tested_libraries_or_none(
 def test_the_tested_libraries_are_what_hosts_need() -> None:
     """Where a marker depended on the Python's version, pip would judge it by the controller's."""
     tested = wheels.TESTED.read_text(encoding="utf-8")
-    assert Source(requirements(), Path())._tested_meet_requirements()
+    assert Source(for_generators(), Path())._tested_meet_requirements()
     assert "python_full_version" not in tested
     assert "://" not in tested
 
