@@ -14,7 +14,8 @@ from .channel import GRPC_IMPORT_ERROR, Resolved, open_channel
 from .dialect import Dialect
 from .errors import NotFound, Unimplemented, classify, from_rpc, is_already_deleted
 from .lean_client import LeanClient
-from .schema import METHODS, PROTOBUF_IMPORT_ERROR, message
+from .message_classes import PROTOBUF_IMPORT_ERROR
+from .schema import METHODS, message
 
 if GRPC_IMPORT_ERROR is None:
     import grpc

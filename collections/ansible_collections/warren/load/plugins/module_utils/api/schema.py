@@ -7,30 +7,18 @@
 The schema matches Warren v1.3.0 to v1.6.0. It also works with older servers, which use ``tasks`` instead of
 ``containers``, because the fields differ only in name. The one exception is the HealthCheck message, which is never
 sent to older servers.
-
-Generated code is avoided because it would pin the user's protobuf version and fail ansible-test sanity.
 """
 
 from __future__ import annotations
 
 import functools
-import re
 import typing as t
 
-if t.TYPE_CHECKING:
-    from google.protobuf.message import Message
-
-try:
-    from google.protobuf import descriptor_pb2, descriptor_pool, message_factory, timestamp_pb2
-
-    PROTOBUF_IMPORT_ERROR: ImportError | None = None
-except ImportError as error:
-    PROTOBUF_IMPORT_ERROR = error
+from . import message_classes
 
 PACKAGE = "warren.v1"
 SERVICE = "warren.v1.WarrenAPI"
 
-# Each message is defined as `Message = number name:type; …`, where `[]` marks a repeated field.
 MESSAGES = """
 # Nodes
 Node = 1 id:string; 2 role:string; 3 address:string; 4 overlay_ip:string; 5 resources:NodeResources; 6
@@ -208,84 +196,12 @@ METHODS: dict[str, Method] = {
 METHODS["WatchContainers"] = Method("WatchContainers", "WatchContainersRequest", "ContainerEvent", True, False)
 METHODS["StreamEvents"] = Method("StreamEvents", "StreamEventsRequest", "Event", True, False)
 
-_FIELD = re.compile(r"(\d+) (\w+):([\w<>,]+)(\[\])?$")
-
-
-def _parse_messages() -> dict[str, str]:
-    """Parse this module's message definitions into ``{message name: its fields on one line}``."""
-    joined = MESSAGES.replace("\n    ", " ")
-    pairs = (line.partition(" =") for line in joined.splitlines() if line and not line.startswith("#"))
-    return {name: fields.strip() for name, _equals, fields in pairs}
-
-
-def _set_type(field: t.Any, kind: str, owner: t.Any) -> None:
-    """Set the type of a FieldDescriptorProto: a scalar, a nested enum, a map, Timestamp or another message."""
-    field_types = descriptor_pb2.FieldDescriptorProto
-    scalars = {
-        "string": field_types.TYPE_STRING,
-        "bytes": field_types.TYPE_BYTES,
-        "bool": field_types.TYPE_BOOL,
-        "int32": field_types.TYPE_INT32,
-        "int64": field_types.TYPE_INT64,
-    }
-    if kind in scalars:
-        field.type = scalars[kind]
-    elif (owner.name, kind) in ENUMS:
-        field.type = field_types.TYPE_ENUM
-        field.type_name = f".{PACKAGE}.{owner.name}.{kind}"
-        enum = owner.enum_type.add(name=kind)
-        for number, value in enumerate(ENUMS[owner.name, kind]):
-            enum.value.add(name=value, number=number)
-    elif kind == "map<string,string>":
-        entry = owner.nested_type.add(name="".join(part.title() for part in field.name.split("_")) + "Entry")
-        entry.options.map_entry = True
-        for number, name in enumerate(("key", "value"), start=1):
-            entry.field.add(name=name, number=number, label=field_types.LABEL_OPTIONAL, type=field_types.TYPE_STRING)
-        field.label = field_types.LABEL_REPEATED
-        field.type = field_types.TYPE_MESSAGE
-        field.type_name = f".{PACKAGE}.{owner.name}.{entry.name}"
-    else:
-        field.type = field_types.TYPE_MESSAGE
-        field.type_name = ".google.protobuf.Timestamp" if kind == "Timestamp" else f".{PACKAGE}.{kind}"
-
-
-def file_descriptor() -> t.Any:
-    """Build the FileDescriptorProto of the package warren.v1. It has the messages, but no services."""
-    field_types = descriptor_pb2.FieldDescriptorProto
-    file = descriptor_pb2.FileDescriptorProto(
-        name="warren/v1/warren.proto",
-        package=PACKAGE,
-        syntax="proto3",
-        dependency=["google/protobuf/timestamp.proto"],
-    )
-    for name, fields in _parse_messages().items():
-        owner = file.message_type.add(name=name)
-        for text in filter(None, fields.split("; ")):
-            match = _FIELD.match(text)
-            if match is None:
-                raise ValueError(f"field {text!r} of message {name} cannot be read")
-            number, field_name, kind, repeated = match.groups()
-            label = field_types.LABEL_REPEATED if repeated else field_types.LABEL_OPTIONAL
-            _set_type(owner.field.add(name=field_name, number=int(number), label=label), kind, owner)
-    return file
-
 
 @functools.cache
-def _classes() -> dict[str, type[Message]]:
-    if PROTOBUF_IMPORT_ERROR is not None:
-        raise PROTOBUF_IMPORT_ERROR
-    pool = descriptor_pool.DescriptorPool()  # a separate pool avoids clashes with other copies of the schema
-    pool.AddSerializedFile(timestamp_pb2.DESCRIPTOR.serialized_pb)
-    pool.AddSerializedFile(file_descriptor().SerializeToString())
-    return {
-        name: message_factory.GetMessageClass(pool.FindMessageTypeByName(f"{PACKAGE}.{name}"))
-        for name in _parse_messages()
-    }
+def _classes() -> dict[str, type]:
+    return message_classes.build(PACKAGE, MESSAGES, ENUMS)
 
 
 def message(name: str) -> t.Any:
-    """Return a message class, such as ``message("CreateServiceRequest")``. Raises KeyError for an unknown name.
-
-    The return type is Any because the classes are built at run time, so a type checker cannot know their fields.
-    """
+    """Return a message class, such as ``message("CreateServiceRequest")``. Raises KeyError for an unknown name."""
     return _classes()[name]

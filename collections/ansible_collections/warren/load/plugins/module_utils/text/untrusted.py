@@ -10,6 +10,7 @@ import io
 import json
 import re
 import zlib
+from collections.abc import Iterator
 from typing import IO, Any
 from urllib.parse import urlsplit
 
@@ -115,16 +116,38 @@ def decompress(content: bytes, what: str, limit: int, remedy: str = "check where
     return unpacked
 
 
-def read_varint(data: bytes, offset: int) -> tuple[int, int]:
-    """Return the protobuf varint at offset ``offset``, and the offset after it. Raises IndexError or OverflowError."""
+def _read_varint(data: bytes, offset: int) -> tuple[int, int]:
+    """Return the protobuf varint at offset ``offset``, and the offset after it. Raises IndexError or ValueError."""
     value = shift = 0
     while data[offset] > 127:
         value |= (data[offset] & 127) << shift
         shift += 7
         offset += 1
         if shift > 63:
-            raise OverflowError("number of more than 64 bits")
+            raise ValueError("number of more than 64 bits")
     return value | data[offset] << shift, offset + 1
+
+
+def profile_tags(data: bytes) -> Iterator[int]:
+    """Yield the tags of a profile's top-level fields, without decoding them, since that takes memory for each.
+
+    Raises IndexError if the data is cut short, and ValueError if it is not protobuf or has too many fields.
+    """
+    offset = 0
+    for _count in range(MAX_PROFILE_FIELDS + 1):
+        if offset == len(data):
+            return
+        tag, offset = _read_varint(data, offset)
+        wire_type = tag & 7
+        if wire_type in (1, 5):
+            offset += 8 if wire_type == 1 else 4
+        elif wire_type in (0, 2):
+            size, offset = _read_varint(data, offset)
+            offset += size if wire_type else 0
+        else:
+            raise ValueError(f"field of kind {wire_type}")
+        yield tag
+    raise ValueError(f"more than {MAX_PROFILE_FIELDS} parts")
 
 
 def profile_limit(compressed_size: int) -> int:

@@ -30,7 +30,7 @@ from ...api.errors import (
     is_handler_error,
 )
 from ...api.http2 import HPACK_IMPORT_ERROR
-from ...api.schema import PROTOBUF_IMPORT_ERROR
+from ...api.message_classes import PROTOBUF_IMPORT_ERROR
 from ...node import symptoms
 from ...node.state import state_folder
 from ...records import defaults, journal

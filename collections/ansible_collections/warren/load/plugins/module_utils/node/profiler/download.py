@@ -134,18 +134,9 @@ def check(content: bytes) -> None:
 
 def _is_profile_message(content: bytes) -> bool:
     """Return whether the top-level fields of ``content`` match profile.proto. The controller parses the rest."""
-    offset, sample_types, field_count = 0, 0, 0
     try:
-        while offset < len(content):
-            field_count += 1
-            if field_count > untrusted.MAX_PROFILE_FIELDS:
-                return False
-            tag, offset = untrusted.read_varint(content, offset)
-            size, offset = untrusted.read_varint(content, offset)
-            if not 1 <= tag >> 3 <= MAX_FIELD_NUMBER or tag & 7 not in (0, 2):
-                return False
-            offset += size if tag & 7 else 0
-            sample_types += tag == 0x0A  # count the sample_type fields, whose protobuf tag is 0x0A
-    except (IndexError, OverflowError):
+        tags = set(untrusted.profile_tags(content))
+    except (IndexError, ValueError):
         return False
-    return offset == len(content) and sample_types > 0
+    sample_type = 0x0A
+    return sample_type in tags and all(1 <= tag >> 3 <= MAX_FIELD_NUMBER and tag & 7 in (0, 2) for tag in tags)

@@ -11,10 +11,10 @@ numbers match pprof's exactly. Pure functions; profiles are immutable.
 from __future__ import annotations
 
 import re
+import time
 import typing as t
 
 from ....module_utils.text.units import quantity
-from . import expressions
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable
@@ -27,6 +27,8 @@ _LARGER = {
 }
 DIFF_BASE: Label = ("pprof::base", "true", "")
 UNKNOWN = "<unknown>"
+MAX_EXPRESSION_BYTES = 2 << 20  # of a compiled regular expression
+MAX_SEARCH_SECONDS = 3.0  # of CPU time, for one expression and all names
 
 
 class ProfileError(ValueError):
@@ -260,10 +262,25 @@ def _type_names(profile: Profile) -> str:
 
 def matching(text: str, names: Iterable[str]) -> set[str]:
     """Return the names that match the Go regular expression ``text``. Raises ProfileError if invalid or too slow."""
+    import re2  # Go's syntax. Python's re backtracks, so an expression in a profile could keep it busy for ever.
+
+    options = re2.Options()
+    options.log_errors = False
+    options.never_capture = True
+    options.max_mem = MAX_EXPRESSION_BYTES
+    refusal = f"{text!r} cannot be used as a regular expression"
     try:
-        return expressions.matching(text, names)
-    except re.error as error:
-        raise ProfileError(f"{text!r} cannot be used as a regular expression: {error}.") from error
+        expression = re2.compile(text.encode(errors="replace"), options)
+    except re2.error as error:
+        raise ProfileError(f"{refusal}: {error.args[0].decode(errors='replace')}.") from error
+    deadline = time.process_time() + MAX_SEARCH_SECONDS
+    found = set()
+    for name in set(names):
+        if expression.search(name.encode(errors="replace")):
+            found.add(name)
+        if time.process_time() > deadline:
+            raise ProfileError(f"{refusal}: the search takes too long.")
+    return found
 
 
 def _locations(profile: Profile) -> set[Location]:

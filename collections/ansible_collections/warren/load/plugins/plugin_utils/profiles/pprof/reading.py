@@ -2,18 +2,17 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Parses profiles as Go programs write them: a gzipped profile.proto message (github.com/google/pprof).
-
-No generated code is needed: all messages except Profile and Sample contain only numbers, which are decoded in bulk.
-"""
+"""Parses profiles as Go programs write them: a gzipped profile.proto message (github.com/google/pprof)."""
 
 from __future__ import annotations
 
+import functools
 import re
 import typing as t
 import zlib
 from pathlib import Path
 
+from ....module_utils.api import message_classes
 from ....module_utils.text import untrusted
 from .profile import Frame, Label, Location, Profile, ProfileError, Sample, ValueType, placeholder_name, totals
 
@@ -33,20 +32,32 @@ OTHER_FORMATS = (
 )
 TRACE = re.compile(rb"go \d+\.\d+ trace\0")
 TEMPLATE = re.compile(r"[<>\[\]]|::")
-NO_MAPPING: tuple[int, t.Any, str] = (0, None, "")
+NO_MAPPING = (0, None, "")
 _tuple = tuple.__new__  # builds a named tuple three times as fast as its constructor
-VARINT, FIXED64, BYTES, FIXED32 = 0, 1, 2, 5
+# The fields that we use. Samples, locations and labels stay bytes until their size is checked, and strings need not be
+# UTF-8.
+SCHEMA = """
+Profile = 1 sample_type:ValueType[]; 2 sample:bytes[]; 3 mapping:Mapping[]; 4 location:bytes[]; 5 function:Function[];
+    6 string_table:bytes[]; 7 drop_frames:uint64; 8 keep_frames:uint64; 9 time_nanos:int64; 10 duration_nanos:int64;
+    11 period_type:ValueType; 12 period:int64; 14 default_sample_type:uint64
+ValueType = 1 type:uint64; 2 unit:uint64
+Sample = 1 location_id:uint64[]; 2 value:int64[]; 3 label:bytes[]
+Label = 1 key:uint64; 2 str:uint64; 3 num:int64; 4 num_unit:uint64
+Mapping = 1 id:uint64; 2 memory_start:uint64; 3 memory_limit:uint64; 4 file_offset:uint64; 5 filename:uint64;
+    6 build_id:uint64
+Location = 1 id:uint64; 2 mapping_id:uint64; 3 address:uint64; 4 line:Line[]
+Line = 1 function_id:uint64; 2 line:int64
+Function = 1 id:uint64; 2 name:uint64; 3 system_name:uint64; 4 filename:uint64; 5 start_line:uint64
+"""
+TIME_TAG = 9 << 3  # of time_nanos, which each profile has once
+MAX_ENTRY_BYTES = 2 * untrusted.MAX_PROFILE_FIELDS  # of one sample or location; a field takes at least 2 bytes
 
 
-class _Malformed(Exception):
-    """The profile's bytes are malformed."""
-
-
-class _Truncated(_Malformed):
+class _Truncated(ValueError):
     """The profile is truncated."""
 
 
-class _Concatenated(_Malformed):
+class _Concatenated(ValueError):
     """The data holds several concatenated profiles."""
 
 
@@ -75,7 +86,7 @@ def parse(data: bytes, name: str = "the profile") -> Profile:
         return _decode_profile(data)
     except _Concatenated as error:
         raise ProfileError(f"{name} holds several profiles, one after another: put each in its own file.") from error
-    except (_Malformed, OverflowError) as error:
+    except ValueError as error:
         _reject_other_formats(data, name)
         if isinstance(error, _Truncated):
             raise ProfileError(f"{name} is cut short: capture it again.") from error
@@ -113,182 +124,83 @@ def _reject_other_formats(data: bytes, name: str) -> None:
         )
 
 
-def _varints(data: bytes) -> list[int]:
-    """Decode bytes that consist only of protobuf varints."""
-    if data.isascii():
-        return list(data)
-    numbers: list[int] = []
-    append = numbers.append
-    byte_stream = iter(data)
-    for byte in byte_stream:
-        if byte < 128:
-            append(byte)
-            continue
-        value = byte - 128
-        shift = 7
-        for next_byte in byte_stream:
-            if next_byte < 128:
-                append(value | next_byte << shift)
-                break
-            value |= next_byte - 128 << shift
-            shift += 7
-            if shift > 63:
-                raise _Malformed("number of more than 64 bits")
-        else:
-            raise _Truncated
-    return numbers
+@functools.cache
+def _classes() -> dict[str, type]:
+    return message_classes.build("perftools.profiles", SCHEMA, {})
 
 
-def _fields(data: bytes, max_fields: int = untrusted.MAX_PROFILE_FIELDS) -> list[tuple[int, int, t.Any]]:
-    """Decode a protobuf message into ``(field number, wire type, integer or bytes)`` tuples."""
-    fields: list[tuple[int, int, t.Any]] = []
-    position, end = 0, len(data)
+def _decode(kind: str, data: bytes) -> t.Any:
+    from google.protobuf.message import DecodeError
+
+    if kind != "Profile" and len(data) > MAX_ENTRY_BYTES:
+        raise ValueError(f"a {kind.lower()} of more than {MAX_ENTRY_BYTES} bytes")
+    message = _classes()[kind]()
     try:
-        while position < end:
-            if len(fields) > max_fields:
-                raise _Malformed(f"more than {max_fields} parts")
-            tag = data[position]
-            position += 1
-            if tag > 127:
-                tag, position = untrusted.read_varint(data, position - 1)
-            kind = tag & 7
-            if kind in (VARINT, BYTES):
-                value = data[position]
-                position += 1
-                if value > 127:
-                    value, position = untrusted.read_varint(data, position - 1)
-                if kind == VARINT:
-                    fields.append((tag >> 3, kind, value))
-                else:
-                    fields.append((tag >> 3, kind, data[position : position + value]))
-                    position += value
-            elif kind in (FIXED64, FIXED32):
-                position += 8 if kind == FIXED64 else 4
-            else:
-                raise _Malformed(f"field of kind {kind}")
-    except IndexError as error:
-        raise _Truncated from error
-    if position > end:
-        raise _Truncated
-    return fields
-
-
-def _decode_varint_fields(data: bytes) -> dict[int, int]:
-    """Decode a protobuf message whose fields are all varints into ``{field number: value}``."""
-    varints = _varints(data)
-    tags = varints[::2]
-    for tag in tags:
-        if tag & 7:
-            break
-    else:
-        if len(varints) == 2 * len(tags):
-            return {tag >> 3: value for tag, value in zip(tags, varints[1::2], strict=False)}
-    return {number: value for number, kind, value in _fields(data) if kind == VARINT}
-
-
-def _signed(value: int) -> int:
-    return value - (1 << 64) if value >> 63 else value
+        message.ParseFromString(data)
+    except DecodeError as error:
+        raise ValueError(f"a {kind.lower()} that is not protobuf") from error
+    return message
 
 
 def _decode_profile(data: bytes) -> Profile:
-    """Decode a Profile message. Raises _Malformed for a dangling reference or a wrong number of sample values."""
-    texts: list[str] = []
-    raw_types, raw_samples, raw_mappings, raw_locations, raw_functions = [], [], [], [], []
-    scalars: dict[int, int] = {}
-    period: dict[int, int] = {}
-    for number, kind, value in _fields(data):
-        if kind == VARINT:
-            if number == 9 and scalars.get(number):  # a second time_nanos field means that a second profile follows
-                raise _Concatenated
-            scalars[number] = value
-        elif number == 2:
-            raw_samples.append(value)
-        elif number == 4:
-            raw_locations.append(value)
-        elif number == 5:
-            raw_functions.append(_decode_varint_fields(value))
-        elif number == 6:
-            texts.append(untrusted.sanitise_line(value.decode("utf-8", "replace")))
-        elif number == 3:
-            raw_mappings.append(_decode_varint_fields(value))
-        elif number == 1:
-            raw_types.append(_decode_varint_fields(value))
-        elif number == 11:
-            period = _decode_varint_fields(value)
-
-    if not texts or texts[0]:
-        raise _Malformed("no string table")
-    if not raw_types:
-        raise _Malformed("no sample types")
+    """Decode a Profile message. Raises ValueError for a dangling reference or a wrong number of sample values."""
     try:
-        types = tuple(ValueType(texts[raw.get(1, 0)], texts[raw.get(2, 0)]) for raw in raw_types)
-        locations = _locations(raw_locations, raw_functions, raw_mappings, texts)
-        samples = tuple(_samples(raw_samples, locations, texts, len(types)))
+        tags = list(untrusted.profile_tags(data))
+    except IndexError as error:
+        raise _Truncated from error
+    if tags.count(TIME_TAG) > 1:
+        raise _Concatenated
+    raw = _decode("Profile", data)
+    texts = [untrusted.sanitise_line(text.decode("utf-8", "replace")) for text in raw.string_table]
+    if not texts or texts[0]:
+        raise ValueError("no string table")
+    if not raw.sample_type:
+        raise ValueError("no sample types")
+    try:
+        types = tuple(ValueType(texts[kind.type], texts[kind.unit]) for kind in raw.sample_type)
+        samples = tuple(_samples(raw.sample, _locations(raw, texts), texts, len(types)))
         return Profile(
             types=types,
-            default=texts[scalars.get(14, 0)],
+            default=texts[raw.default_sample_type],
             samples=samples,
-            period_type=ValueType(texts[period.get(1, 0)], texts[period.get(2, 0)]),
-            period=_signed(scalars.get(12, 0)),
-            time=_signed(scalars.get(9, 0)),
-            duration=_signed(scalars.get(10, 0)),
-            drop=texts[scalars.get(7, 0)],
-            keep=texts[scalars.get(8, 0)],
+            period_type=ValueType(texts[raw.period_type.type], texts[raw.period_type.unit]),
+            period=raw.period,
+            time=raw.time_nanos,
+            duration=raw.duration_nanos,
+            drop=texts[raw.drop_frames],
+            keep=texts[raw.keep_frames],
             totals=totals(samples, len(types)),
         )
     except (IndexError, KeyError) as error:
-        raise _Malformed(f"a dangling reference: {error}") from error
+        raise ValueError(f"a dangling reference: {error}") from error
 
 
-def _locations(
-    raw_locations: list[bytes],
-    raw_functions: list[dict[int, int]],
-    raw_mappings: list[dict[int, int]],
-    texts: list[str],
-) -> dict[int, Location]:
+def _locations(profile: t.Any, texts: list[str]) -> dict[int, Location]:
     functions = {
-        raw[1]: (_display_name(texts[raw.get(2, 0)], texts[raw.get(3, 0)]), texts[raw.get(4, 0)], raw.get(5, 0))
-        for raw in raw_functions
+        raw.id: (_display_name(texts[raw.name], texts[raw.system_name]), texts[raw.filename], raw.start_line)
+        for raw in profile.function
     }
-    mappings = {raw[1]: _decode_mapping(raw, texts) for raw in raw_mappings}
+    mappings = {}
+    for raw in profile.mapping:
+        # The key is the same in every process that runs the binary, like mappingKey in pprof's merge.go.
+        size = -(-(raw.memory_limit - raw.memory_start) // 0x1000) * 0x1000
+        file = texts[raw.filename]
+        mappings[raw.id] = (raw.memory_start, (size, raw.file_offset, texts[raw.build_id] or file), file)
     locations: dict[int, Location] = {}
-    for raw in raw_locations:
-        identity, mapping, address, lines = _decode_location(raw)
-        begin, key, file = mappings.get(mapping, NO_MAPPING)
+    for data in profile.location:
+        raw = _decode("Location", data)
+        begin, key, file = mappings.get(raw.mapping_id, NO_MAPPING)
         frames = []
-        for number, line in lines or ((0, 0),):
+        for number, line in [(line.function_id, line.line) for line in raw.line] or ((0, 0),):
             name, source, start = functions[number] if number else ("", "", 0)
-            frames.append(_tuple(Frame, (name or placeholder_name(file), source, _signed(line), start)))
-        locations[identity] = _tuple(Location, (address - begin, key, file, tuple(frames)))
+            frames.append(_tuple(Frame, (name or placeholder_name(file), source, line, start)))
+        locations[raw.id] = _tuple(Location, (raw.address - begin, key, file, tuple(frames)))
+    if 0 in functions or 0 in mappings or 0 in locations:
+        raise ValueError("an entry without an id")
     distinct_ids = len(functions) + len(mappings) + len(locations)
-    if distinct_ids < len(raw_functions) + len(raw_mappings) + len(raw_locations):
-        raise _Malformed("two entries with the same id")
+    if distinct_ids < len(profile.function) + len(profile.mapping) + len(profile.location):
+        raise ValueError("two entries with the same id")
     return locations
-
-
-def _decode_location(raw: bytes) -> tuple[int, int, int, list[tuple[int, int]]]:
-    """Decode a Location message into its id, mapping id, address, and a ``(function id, line)`` pair per frame."""
-    varints = _varints(raw)
-    # Fast path for Go's field order: 1 id, 2 mapping, 3 address, then for each line: 4 {1 function, 2 line}.
-    lines = []
-    if varints[:6:2] == [8, 16, 24]:
-        index, begin = len(varints), len(raw)
-        while index > 6 and varints[index - 2] == 16 and varints[index - 4] == 8 and varints[index - 6] == 34:
-            lines.append((varints[index - 3], varints[index - 1]))
-            begin -= varints[index - 5] + 2
-            index -= 6
-        if index == 6 and raw[begin : begin + 1] == b"\x22":
-            lines.reverse()
-            return varints[1], varints[3], varints[5], lines
-        lines.clear()
-    scalars: dict[int, int] = {}
-    for number, kind, value in _fields(raw):
-        if kind == VARINT:
-            scalars[number] = value
-        elif number == 4:
-            line = _decode_varint_fields(value)
-            lines.append((line[1], line.get(2, 0)))
-    return scalars[1], scalars.get(2, 0), scalars.get(3, 0), lines
 
 
 def _display_name(name: str, system_name: str) -> str:
@@ -322,57 +234,28 @@ def _strip_brackets(name: str, opening: str, closing: str) -> str:
     return name
 
 
-def _decode_mapping(raw: dict[int, int], texts: list[str]) -> tuple[int, tuple[int, int, str], str]:
-    """Decode a Mapping message into (start address, key, file name).
-
-    The key is the same in every process that runs the binary, like mappingKey in pprof's merge.go.
-    """
-    begin, file, build = raw.get(2, 0), texts[raw.get(5, 0)], texts[raw.get(6, 0)]
-    size = -(-(raw.get(3, 0) - begin) // 0x1000) * 0x1000
-    return begin, (size, raw.get(4, 0), build or file), file
-
-
 def _samples(
-    raw_samples: list[bytes], locations: dict[int, Location], texts: list[str], types: int
+    encoded: t.Iterable[bytes], locations: dict[int, Location], texts: list[str], types: int
 ) -> t.Iterator[Sample]:
     location_of = locations.__getitem__
-    label_sets: dict[bytes, tuple[Label, ...]] = {b"": ()}
-    for raw in raw_samples:
-        # Fast path for Go's layout with one-byte lengths: field 1 (locations), field 2 (values), then labels.
-        size = len(raw)
-        values_start = raw[1] + 2 if size > 1 and raw[0] == 10 else size
-        if values_start < 130 and values_start + 1 < size and raw[values_start] == 18 and raw[values_start + 1] < 128:
-            end = values_start + 2 + raw[values_start + 1]
-            stack, values, label_bytes = _varints(raw[2:values_start]), _varints(raw[values_start + 2 : end]), raw[end:]
-        else:
-            stack, values, label_bytes = _decode_repeated(raw, 1), _decode_repeated(raw, 2), raw
+    label_sets: dict[tuple[bytes, ...], tuple[Label, ...]] = {}
+    for data in encoded:
+        raw = _decode("Sample", data)
+        values, encoded_labels = tuple(raw.value[:]), tuple(raw.label[:])  # a slice is faster than iterating
         if len(values) != types:
-            raise _Malformed(f"{len(values)} values in a sample, {types} types")
-        if max(values) >> 63:
-            values = [_signed(value) for value in values]
-        labels = label_sets.get(label_bytes)
+            raise ValueError(f"{len(values)} values in a sample, {types} types")
+        labels = label_sets.get(encoded_labels)
         if labels is None:
-            labels = label_sets[label_bytes] = _labels(label_bytes, texts)
-        yield _tuple(Sample, (tuple(map(location_of, stack)), tuple(values), labels))
+            labels = label_sets[encoded_labels] = _labels(encoded_labels, texts)
+        yield _tuple(Sample, (tuple(map(location_of, raw.location_id[:])), values, labels))
 
 
-def _decode_repeated(raw: bytes, field_number: int) -> list[int]:
-    """Return the values of the repeated integer field ``field_number`` in a protobuf message, packed or not."""
-    values: list[int] = []
-    for number, kind, value in _fields(raw):
-        if number == field_number:
-            values += _varints(value) if kind == BYTES else (value,)
-    return values
-
-
-def _labels(label_bytes: bytes, texts: list[str]) -> tuple[Label, ...]:
+def _labels(encoded: t.Iterable[bytes], texts: list[str]) -> tuple[Label, ...]:
     labels: list[Label] = []
-    for field, kind, value in _fields(label_bytes):
-        if field != 3 or kind != BYTES:
-            continue
-        numbers = _decode_varint_fields(value)
-        if numbers.get(2):
-            labels.append((texts[numbers.get(1, 0)], texts[numbers[2]], ""))
-        elif numbers.get(3) or numbers.get(4):
-            labels.append((texts[numbers.get(1, 0)], _signed(numbers.get(3, 0)), texts[numbers.get(4, 0)]))
+    for data in encoded:
+        raw = _decode("Label", data)
+        if raw.str:
+            labels.append((texts[raw.key], texts[raw.str], ""))
+        elif raw.num or raw.num_unit:
+            labels.append((texts[raw.key], raw.num, texts[raw.num_unit]))
     return tuple(sorted(labels, key=lambda label: label[0]))

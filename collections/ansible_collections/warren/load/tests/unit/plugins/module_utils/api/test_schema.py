@@ -8,12 +8,12 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.api import schema
+from ansible_collections.warren.load.plugins.module_utils.api import message_classes, schema
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 
 
 def test_it_has_every_message_and_rpc_of_v1_6_0() -> None:
-    assert len(schema.file_descriptor().message_type) == 102
+    assert len(message_classes.build(schema.PACKAGE, schema.MESSAGES, schema.ENUMS)) == 102
     assert len(schema.METHODS) == 39
     for method in schema.METHODS.values():
         schema.message(method.request)

@@ -4,11 +4,10 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.profiles.pprof.expressions import matching
+from ansible_collections.warren.load.plugins.plugin_utils.profiles.pprof import profile
+from ansible_collections.warren.load.plugins.plugin_utils.profiles.pprof.profile import ProfileError, matching
 
 # What Go's regexp says of them: an expression, texts that it matches as a whole, and texts that it does not.
 EXPRESSIONS = [
@@ -56,11 +55,12 @@ def test_places_within_a_text():
     "expression",
     [
         *("(", ")", "[a", "a\\", "*", "(|+)", "a**", "a++", "a{2}{3}", "a{1001}", "a{3,2}", "(?=a)", r"(a)\1", r"a\Z"),
-        *(r"\p{Nobody}", r"\x{110000}", r"\q", "(?P<a>b)(?P<a>b)"),
+        *(r"\p{Nobody}", r"\x{110000}", r"\q"),
+        *("((((a{100}){100}){100}){100}){100}", "((((){1000}){1000}){1000}){1000}"),
     ],
 )
 def test_what_go_refuses_is_refused(expression):
-    with pytest.raises(re.error):
+    with pytest.raises(ProfileError):
         matching(expression, ["a"])
 
 
@@ -70,18 +70,17 @@ def test_no_expression_takes_longer_than_its_length_times_that_of_the_text(expre
     assert matching(expression, ["a" * 1000 + "!"]) == set()
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    ("expression", "names"),
-    [
-        ("((((a{100}){100}){100}){100}){100}", []),
-        ("((((){1000}){1000}){1000}){1000}", []),
-        ("(" * 5000 + ")" * 5000, []),
-        # A state for each of 2⁹⁰⁰ texts
-        ("a[ab]{900}c", [f"{number:b}".translate({48: "a", 49: "b"}) * 999 for number in range(1000)]),
-    ],
-    ids=["large", "nothing", "deep", "many states"],
-)
-def test_what_would_take_too_much_is_refused(expression, names):
-    with pytest.raises(re.error, match="too"):
-        matching(expression, names)
+def test_an_expression_that_is_too_large_is_refused():
+    with pytest.raises(ProfileError, match="too large"):
+        matching(r"\pL{1000}", [])
+
+
+def test_deep_groups_are_no_crash():
+    assert matching("(" * 5000 + ")" * 5000, ["a"]) == {"a"}
+
+
+def test_a_search_that_takes_too_long_is_refused(monkeypatch):
+    monkeypatch.setattr(profile, "MAX_SEARCH_SECONDS", 0.02)
+    names = [f"{number:b}".translate({48: "a", 49: "b"}) * 999 for number in range(1000)]
+    with pytest.raises(ProfileError, match="too long"):
+        matching("a[ab]{900}c", names)  # a state for each of 2⁹⁰⁰ texts

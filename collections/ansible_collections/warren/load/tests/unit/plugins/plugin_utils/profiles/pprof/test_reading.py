@@ -265,7 +265,7 @@ def test_references_that_lead_nowhere_are_corrupt():
 def test_a_number_without_an_end_is_not_read_for_ever():
     endless = b"\xff" * 40 + b"\x01"
     for wrong in ({"sample": field(2, field(1, endless))}, {"sample": b"\x12" + endless}):
-        assert "number of more than 64 bits" in sentence(broken(**wrong))
+        assert "is corrupt" in sentence(broken(**wrong))
 
 
 @hypothesis.given(st.data())
