@@ -11,10 +11,16 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ...module_utils.records.figures import Figure
+from ...module_utils.records.measurements.profiles import (
+    Capture,
+    HeapGrowthRow,
+    ProfileFinding,
+)
+from ...module_utils.records.measurements.resources import GoroutineStack
 from ...module_utils.text.units import number
 from ..display.columns import clean
-from ..results.model import Measurements
-from .earlier_captures import Earlier, Row
+from .earlier_captures import Earlier
 from .pprof import flame, reading, remarks, sampling, views
 from .pprof.profile import ProfileError, drop_matching_samples
 from .profile_lines import LOAD_MOMENTS, service_count_key
@@ -60,11 +66,11 @@ class Found(t.NamedTuple):
     per hour. ``stacks`` has each stack's goroutine growth per service.
     """
 
-    findings: list[dict[str, str]]
+    findings: list[ProfileFinding]
     pages: dict[str, str]
     notes: list[str]
-    growth: Sequence[Measurements] = ()
-    stacks: Sequence[Measurements] = ()
+    growth: Sequence[HeapGrowthRow] = ()
+    stacks: Sequence[GoroutineStack] = ()
 
 
 class Held(t.NamedTuple):
@@ -76,7 +82,7 @@ class Held(t.NamedTuple):
 
 
 def study(
-    rows: list[Row],
+    rows: list[Capture],
     folder: Path,
     services: int = 0,
     earlier: Earlier | None = None,
@@ -97,8 +103,8 @@ def study(
 
     ``first_create`` is the time of the first create call. Earlier profiles are not treated as profiles under load.
     """
-    growth: list[Measurements] = []
-    stacks: list[Measurements] = []
+    growth: list[HeapGrowthRow] = []
+    stacks: list[GoroutineStack] = []
     analysis = Found([], {}, [], growth, stacks)
     processes = [_Process(first_row, captures, folder) for first_row, captures in by_process(rows, first_create)]
     for position, process in enumerate(processes):
@@ -121,7 +127,7 @@ def study(
         except ProfileError as error:
             analysis.notes.append(str(error))
     del stacks[MAX_STACK_ROWS:]
-    analysis.findings.extend(remark._asdict() for remark in _findings(processes))
+    analysis.findings.extend(ProfileFinding(**remark._asdict()) for remark in _findings(processes))
     if len(processes) > MAX_GRAPHED:
         analysis.notes.append(
             f"Flame graphs are drawn only for the first {MAX_GRAPHED} processes. The other profiles are saved as files."
@@ -140,9 +146,9 @@ class _Process:
     ``captures`` maps (capture moment, profile type) to the process's entry in the profile index.
     """
 
-    def __init__(self, first_row: Row, captures: dict[tuple[str, str], Row], folder: Path) -> None:
+    def __init__(self, first_row: Capture, captures: dict[tuple[str, str], Capture], folder: Path) -> None:
         self.first_row, self.captures, self.folder = first_row, captures, folder
-        self.name = str(first_row["process"])
+        self.name = first_row.process
         self.cpu: Profile | None = None
         self.steady_cpu: Profile | None = None
         self.heap: Profile | None = None
@@ -158,29 +164,29 @@ class _Process:
         self.heap = _read(self.captures, self.folder, "heap", "load", "now")
 
     def load_growth_series(
-        self, rows: list[Row], services: int, earlier_paths: dict[str, Path], hold: Held | None
+        self, rows: list[Capture], services: int, earlier_paths: dict[str, Path], hold: Held | None
     ) -> None:
         """Load the series of heap and goroutine profiles from which growth is measured. Raises ProfileError."""
         for profile, series in (("heap", self.heaps), ("goroutine", self.goroutines)):
             if profile == "heap" and hold and len(steady_rows := _steady_load_rows(rows, self, hold)) > 2:
-                span = steady_rows[-1]["began"] - steady_rows[0]["began"]
+                span = steady_rows[-1].began - steady_rows[0].began
                 self.hours = span / 3600
                 self.services = round(hold.replaced * span / (hold.ended - hold.began))
-                series += [reading.read(self.folder / row["file"]) for row in steady_rows]
+                series += [reading.read(self.folder / row.file) for row in steady_rows]
                 continue
             if len(settled := _settled_rows(rows, self, profile)) > 1:
-                series += [reading.read(self.folder / row["file"]) for row in settled]
+                series += [reading.read(self.folder / row.file) for row in settled]
             elif services:
-                series += self._pair(self._read_at(profile, "baseline"), self._read_at(profile, "after"))
+                series += self._pair(self._profile(profile, "baseline"), self._profile(profile, "after"))
             elif profile in earlier_paths:
-                series += self._pair(reading.read(earlier_paths[profile]), self._read_at(profile, "now"))
+                series += self._pair(reading.read(earlier_paths[profile]), self._profile(profile, "now"))
                 continue
             if profile == "heap":
                 self.services = services
             else:
                 self.churned = services
 
-    def _read_at(self, profile: str, moment: str) -> Profile | None:
+    def _profile(self, profile: str, moment: str) -> Profile | None:
         return _read(self.captures, self.folder, profile, moment)
 
     @staticmethod
@@ -188,28 +194,28 @@ class _Process:
         return [old, new] if old is not None and new is not None else []
 
 
-def _rows_of_process(rows: list[Row], process: _Process, profile: str) -> list[Row]:
-    key = (process.first_row["kind"], process.name)
-    return [row for row in rows if row["profile"] == profile and (row["kind"], row["process"]) == key]
+def _rows_of_process(rows: list[Capture], process: _Process, profile: str) -> list[Capture]:
+    key = (process.first_row.kind, process.name)
+    return [row for row in rows if row.profile == profile and (row.kind, row.process) == key]
 
 
-def _steady_load_rows(rows: list[Row], process: _Process, hold: Held) -> list[Row]:
+def _steady_load_rows(rows: list[Capture], process: _Process, hold: Held) -> list[Capture]:
     """Return the index entries of a process's heap profiles that were captured under steady load, in time order."""
     heaps = _rows_of_process(rows, process, "heap")
-    return [row for row in heaps if row["moment"] == "during" and hold.began <= row["began"] <= hold.ended]
+    return [row for row in heaps if row.moment == "during" and hold.began <= row.began <= hold.ended]
 
 
-def _settled_rows(rows: list[Row], process: _Process, profile: str) -> list[Row]:
+def _settled_rows(rows: list[Capture], process: _Process, profile: str) -> list[Capture]:
     """Return the index entries of a process's profiles taken at the baseline and after each round of load.
 
     Return [] if the load did not run in rounds.
     """
     process_rows = _rows_of_process(rows, process, profile)
-    settled = [row for row in process_rows if row["moment"] == "settled"]
-    return [*(row for row in process_rows if row["moment"] == "baseline"), *settled] if settled else []
+    settled = [row for row in process_rows if row.moment == "settled"]
+    return [*(row for row in process_rows if row.moment == "baseline"), *settled] if settled else []
 
 
-def _heap_growth(process: _Process) -> Iterator[Measurements]:
+def _heap_growth(process: _Process) -> Iterator[HeapGrowthRow]:
     """Yield the functions whose heap grew significantly, with the growth per service and per hour of steady load."""
     if len(process.heaps) < 2 or not (process.services or process.hours):
         return
@@ -217,74 +223,76 @@ def _heap_growth(process: _Process) -> Iterator[Measurements]:
         [_without_monitoring_overhead(heap) for heap in process.heaps], places=remarks.places(WARREN)
     )
     for leak in leaks[:MAX_FINDINGS_PER_KIND]:
-        row: Measurements = {"process": process.name, "function": views.strip_import_path(leak.place)}
+        row = HeapGrowthRow(process=process.name, function=views.strip_import_path(leak.place))
         if process.services:
-            row["per_service"] = _figure(leak.per(process.services * 1024), "KB", process.services)
+            row.per_service = _figure(leak.per(process.services * 1024), "KB", process.services)
         if process.hours:
-            row["per_hour"] = _figure(leak.per(process.hours * 1024), "KB/h", len(process.heaps))
+            row.per_hour = _figure(leak.per(process.hours * 1024), "KB/h", len(process.heaps))
         yield row
 
 
-def _figure(growth: sampling.HeapGrowth, unit: str, n: int) -> Measurements:
+def _figure(growth: sampling.HeapGrowth, unit: str, n: int) -> Figure:
     value, low, high = (round(end, 4) for end in (growth.value, growth.low, growth.high))
-    return {"value": value, "unit": unit, "low": low, "high": high, "n": n}
+    return Figure(value=value, unit=unit, low=low, high=high, n=n)
 
 
-def _goroutine_growth(process: _Process) -> Iterator[Measurements]:
+def _goroutine_growth(process: _Process) -> Iterator[GoroutineStack]:
     """Yield the stacks whose goroutine count grew, with the growth per service created and removed."""
     if len(process.goroutines) < 2 or not process.churned:
         return
     for stack in remarks.stacks(process.goroutines, WARREN)[:MAX_FINDINGS_PER_KIND]:
         value, low, high = (None if end is None else round(end, 4) for end in stack.per(process.churned))
-        yield {
-            "process": process.name,
-            "function": views.strip_import_path(stack.place),
-            "begun": views.strip_import_path(stack.begun),
-            "counts": list(stack.counts),
-            "per_service": {"value": value, "unit": "goroutines", "low": low, "high": high, "n": process.churned},
-            "grew": stack.leaks(process.churned),
-        }
+        yield GoroutineStack(
+            process=process.name,
+            function=views.strip_import_path(stack.place),
+            begun=views.strip_import_path(stack.begun),
+            counts=list(stack.counts),
+            per_service=Figure(value=value, unit="goroutines", low=low, high=high, n=process.churned),
+            grew=stack.leaks(process.churned),
+        )
 
 
 def _earlier_profiles(process: _Process, earlier: Earlier | None) -> dict[str, Path]:
     """Return the paths of the process's most recent profiles in the ``earlier`` capture, by profile type."""
-    rows = sorted(earlier.rows, key=lambda row: float(row["began"])) if earlier else []
+    rows = sorted(earlier.rows, key=lambda row: row.began) if earlier else []
     return {
-        row["profile"]: earlier.folder / row["file"]
+        row.profile: earlier.folder / row.file
         for row in rows
-        if earlier and (row["process"], row["host"]) == (process.name, process.first_row["host"])
+        if earlier and (row.process, row.host) == (process.name, process.first_row.host)
     }
 
 
-def by_process(rows: list[Row], first_create: float | None = None) -> list[tuple[Row, dict[tuple[str, str], Row]]]:
+def by_process(
+    rows: list[Capture], first_create: float | None = None
+) -> list[tuple[Capture, dict[tuple[str, str], Capture]]]:
     """Group the entries of a profile index by process, managers first.
 
     Return one pair per process. The first item is the process's first entry. The second maps (capture moment, profile
     type) to the latest matching entry. Among profiles captured under load, the one taken with the most services in the
     cluster is kept instead of the latest.
     """
-    processes: dict[tuple[str, str], tuple[Row, dict[tuple[str, str], Row]]] = {}
+    processes: dict[tuple[str, str], tuple[Capture, dict[tuple[str, str], Capture]]] = {}
     for row in rows:
-        _first, captures = processes.setdefault((row["kind"], row["process"]), (row, {}))
-        moment = "load" if row["moment"] in LOAD_MOMENTS else row["moment"]
-        before_load = moment == "load" and row["profile"] != "cpu" and row["began"] < (first_create or 0.0)
-        previous = captures.get((moment, row["profile"])) if moment == "load" else None
+        _first, captures = processes.setdefault((row.kind, row.process), (row, {}))
+        moment = "load" if row.moment in LOAD_MOMENTS else row.moment
+        before_load = moment == "load" and row.profile != "cpu" and row.began < (first_create or 0.0)
+        previous = captures.get((moment, row.profile)) if moment == "load" else None
         if not before_load and (previous is None or service_count_key(row) >= service_count_key(previous)):
-            captures[moment, row["profile"]] = row
+            captures[moment, row.profile] = row
     return list(processes.values())
 
 
-def _read(captures: dict[tuple[str, str], Row], folder: Path, profile: str, *moments: str) -> Profile | None:
+def _read(captures: dict[tuple[str, str], Capture], folder: Path, profile: str, *moments: str) -> Profile | None:
     """Load a profile of the given type, trying the capture ``moments`` in order. Return None if none is found."""
     for moment in moments:
         if (moment, profile) in captures:
-            return reading.read(folder / captures[moment, profile]["file"])
+            return reading.read(folder / captures[moment, profile].file)
     return None
 
 
 def _findings(processes: list[_Process]) -> Iterator[remarks.ProfileRemark]:
     """Yield the findings: the top CPU and heap users across all processes, then heap and goroutine growth."""
-    managers = [process for process in processes if process.first_row["kind"] == "manager"]
+    managers = [process for process in processes if process.first_row.kind == "manager"]
     cpus = {process.name: process.cpu for process in processes if process.cpu is not None}
     yield from _first_few(remarks.cpu_remarks(cpus, ours=WARREN, known=KNOWN))
     cpus = {process.name: process.steady_cpu for process in processes if process.steady_cpu is not None}
@@ -325,30 +333,35 @@ def _first_few(all_remarks: Iterable[remarks.ProfileRemark]) -> list[remarks.Pro
     return list(all_remarks)[:MAX_FINDINGS_PER_KIND]
 
 
-def _restarted(rows: list[Row], process: _Process) -> bool:
+def _restarted(rows: list[Capture], process: _Process) -> bool:
     """Return whether the process's profiles have different pids, in which case their heaps cannot be compared."""
-    key = (process.first_row["kind"], process.name)
-    return len({row["pid"] for row in rows if (row["kind"], row["process"]) == key and row.get("pid")}) > 1
+    key = (process.first_row.kind, process.name)
+    return len({row.pid for row in rows if (row.kind, row.process) == key and row.pid}) > 1
 
 
 def _flame_graphs(
-    process: Row, captures: dict[tuple[str, str], Row], folder: Path, first_create: float | None, *, compared: bool
+    process: Capture,
+    captures: dict[tuple[str, str], Capture],
+    folder: Path,
+    first_create: float | None,
+    *,
+    compared: bool,
 ) -> Iterator[tuple[str, str]]:
     for moment, profile in [("load", "cpu"), ("steady", "cpu"), ("now", "cpu"), ("load", "heap"), ("now", "heap")]:
         if (moment, profile) not in captures:
             continue
         row = captures[moment, profile]
-        title = f"{clean(process['process'])}: {'CPU' if profile == 'cpu' else 'heap in use'}, {_describe_moment(row)}"
+        title = f"{clean(process.process)}: {'CPU' if profile == 'cpu' else 'heap in use'}, {_describe_moment(row)}"
         if first_create is not None and (moment, profile) == ("load", "heap"):
-            title += f", {number(round(row['began'] - first_create))} s after its first create"
-        parsed = reading.read(folder / row["file"])
-        name = DURING.sub("-load-", row["file"]).replace(".pb.gz", ".html")
+            title += f", {number(round(row.began - first_create))} s after its first create"
+        parsed = reading.read(folder / row.file)
+        name = DURING.sub("-load-", row.file).replace(".pb.gz", ".html")
         yield name, flame.flame_graph(parsed, title=title, ours=MODULE)
     baseline_row, after_row = captures.get(("baseline", "heap")), captures.get(("after", "heap"))
     if baseline_row is not None and after_row is not None and compared:
-        before, after = (reading.read(folder / row["file"]) for row in (baseline_row, after_row))
-        title = f"{clean(process['process'])}: heap in use, {_describe_moment(after_row)} compared with before the load"
-        name = baseline_row["file"].replace("-baseline-heap.pb.gz", "")
+        before, after = (reading.read(folder / row.file) for row in (baseline_row, after_row))
+        title = f"{clean(process.process)}: heap in use, {_describe_moment(after_row)} compared with before the load"
+        name = baseline_row.file.replace("-baseline-heap.pb.gz", "")
         yield f"{name}-heap-change.html", flame.diff_flame_graph(before, after, title=title)
 
 
@@ -357,11 +370,11 @@ def _diff_flame_graphs(process: _Process, earlier_paths: dict[str, Path]) -> Ite
     row = process.captures.get(("now", "heap"))
     if "heap" in earlier_paths and row is not None and process.heaps:
         title = f"{clean(process.name)}: heap in use, now compared with {clean(earlier_paths['heap'].name)}"
-        name = row["file"].replace("-now-heap.pb.gz", "-heap-change.html")
+        name = row.file.replace("-now-heap.pb.gz", "-heap-change.html")
         yield name, flame.diff_flame_graph(process.heaps[0], process.heaps[1], title=title)
 
 
-def _describe_moment(row: Row) -> str:
+def _describe_moment(row: Capture) -> str:
     labels = {
         "load": "during the load",
         "during": "during the load",
@@ -369,4 +382,4 @@ def _describe_moment(row: Row) -> str:
         "after": "after the load",
         "now": "at capture time",
     }
-    return labels.get(row["moment"], "before the load")
+    return labels.get(row.moment, "before the load")

@@ -17,12 +17,13 @@ from pathlib import Path
 
 from ...module_utils.files import write_whole
 from ...module_utils.node.sampler.captures import LEAKS, MAX_PROFILE_BYTES, SHARED
-from ...module_utils.records.measurement import require, text_at
+from ...module_utils.records.measurements.profiles import Capture, Site
+from ...module_utils.records.record import ABSENT
+from ...module_utils.records.shapes import load
 from ...module_utils.text import untrusted
 from ..display.wording import display_path
 from ..paths import make_private
 from ..results import sudo_owner
-from ..results.model import Measurements
 from . import sites
 from .pprof import reading
 from .pprof.profile import ProfileError
@@ -33,70 +34,69 @@ MEMBER = re.compile(
 MOST_FILES = 2000
 
 
-def analyze(archive: Path, folder: Path) -> tuple[list[Measurements], list[str]]:
+def analyze(archive: Path, folder: Path) -> tuple[list[Site], list[str]]:
     """Analyse an archive of profiles. Return (hot spots in Warren's code, error messages).
 
     Each profile that shows a hot spot is saved in ``folder``. Raises OSError.
     """
-    rows: list[Measurements] = []
+    rows: list[Site] = []
     errors: list[str] = []
     for (process, reason, number, kind), contents in _read(archive).items():
         if kind == SHARED:
             requested_at = float(contents[0]) if re.fullmatch(rb"\d+\.\d+", contents[0]) else 0.0
-            rows.append(
-                {"kind": SHARED, "function": "", "process": process, "families": reason.split("+"), "at": requested_at}
-            )
+            rows.append(Site(kind=SHARED, function="", process=process, families=reason.split("+"), at=requested_at))
             continue
         try:
             for site, content in _sites(reason, kind, contents):
-                suffix = f"-{site.pop('dump') + 1}" if "dump" in site else ""
+                suffix = "" if site.dump is None else f"-{site.dump + 1}"
+                site.dump = ABSENT
                 path = folder / f"{process}-{reason.replace('+', '-')}-{number}-{kind}{suffix}.pb.gz"
-                if site["function"]:
+                if site.function:
                     sudo_owner.make_folder(folder, 0o700)
                     write_whole(path, content)
                     make_private(path)
-                profile = display_path(path.absolute()) if site["function"] else ""
-                rows.append(
-                    untrusted.clean({**site, "process": process, "families": reason.split("+"), "profile": profile})
-                )
+                profile = display_path(path.absolute()) if site.function else ""
+                rows.append(_cleaned(site | Site(process=process, families=reason.split("+"), profile=profile)))
         except ProfileError as error:
             errors.append(f"A {kind} profile of {process} cannot be read. {error}")
     return rows, errors
 
 
 def with_shared_profiles(
-    rows: Sequence[Measurements], captures: Sequence[Measurements], folder: Path
-) -> tuple[list[Measurements], list[str]]:
+    rows: Sequence[Site], captures: Sequence[Capture], folder: Path
+) -> tuple[list[Site], list[str]]:
     """Replace the row of each refused CPU profile with the hot spots of the profile that was already running.
 
     ``captures`` lists the profiles that the user asked for, which are in ``folder``. Return (rows, error messages).
     """
-    resolved, errors = [row for row in rows if row["kind"] != SHARED], []
-    for row in (row for row in rows if row["kind"] == SHARED):
+    resolved, errors = [row for row in rows if row.kind != SHARED], []
+    for row in (row for row in rows if row.kind == SHARED):
         cpu_captures = (
             capture
             for capture in captures
-            if (capture["process"], capture["profile"]) == (row["process"], "cpu") and capture["file"]
+            if (capture.process, capture.profile) == (row.process, "cpu") and capture.file
         )
         overlapping = [
-            capture
-            for capture in cpu_captures
-            if -1 < require(row, "at") - require(capture, "began") < require(capture, "seconds") + 1
+            capture for capture in cpu_captures if -1 < (row.at or 0.0) - capture.began < capture.seconds + 1
         ]
         if not overlapping:
-            errors.append(f"A profile of {row['process']} could not be captured: another program was profiling it.")
-        for path in (folder / text_at(capture, "file") for capture in overlapping[:1]):
+            errors.append(f"A profile of {row.process} could not be captured: another program was profiling it.")
+        for path in (folder / capture.file for capture in overlapping[:1]):
             with contextlib.suppress(ProfileError):  # the report on that profile says that it is damaged
-                labels = {"process": row["process"], "families": row["families"], "profile": display_path(path)}
-                resolved += [untrusted.clean({**site, **labels}) for site in sites.cpu_sites(reading.read(path))]
+                labels = Site(process=row.process, families=row.families, profile=display_path(path))
+                resolved += [_cleaned(site | labels) for site in sites.cpu_sites(reading.read(path))]
     return resolved, errors
 
 
-def _sites(reason: str, kind: str, contents: list[bytes]) -> Iterator[tuple[sites.Site, bytes]]:
+def _cleaned(site: Site) -> Site:
+    return load(Site, untrusted.clean(site))
+
+
+def _sites(reason: str, kind: str, contents: list[bytes]) -> Iterator[tuple[Site, bytes]]:
     """Yield each hot spot in Warren's code, with the raw profile that shows it. Raises ProfileError."""
     profiles = [reading.parse(content, "It") for content in contents]
     if kind == "goroutine" and reason != LEAKS:
-        yield from ((site, contents[site.get("dump", 0)]) for site in sites.goroutine_dump_sites(profiles))
+        yield from ((site, contents[site.dump or 0]) for site in sites.goroutine_dump_sites(profiles))
     else:
         find = {"cpu": sites.cpu_sites, "heap": sites.heap_sites, "goroutine": sites.goroutine_leak_sites}[kind]
         yield from ((site, contents[0]) for site in find(profiles[0]))

@@ -10,20 +10,19 @@ import dataclasses
 import typing as t
 from pathlib import Path
 
-from ...module_utils.records.measurement import require, rows_at, text_at, tree_at, value_at
-from ..results.model import Measurements
 from .pprof import sampling, views
 from .pprof.profile import Profile, ProfileError, ValueType, difference, matching, prune_frames
 from .pprof.reading import read
 
 if t.TYPE_CHECKING:
-    from collections.abc import Hashable, Iterator
+    from collections.abc import Hashable
 
     from ..display.columns import Line
     from .pprof.profile import Location
 
-    Answer = tuple[list[Line], list[Measurements]]
+    Answer = tuple[list[Line], list[Row]]
 
+Row = dict[str, object]  # of the module's result
 VIEWS = ("top", "cum", "packages", "list", "peek", "stacks")
 OF_A_FUNCTION = ("list", "peek")
 INTERVAL_COLUMN_WIDTH = 22  # width of the confidence interval column, in characters
@@ -45,6 +44,10 @@ class Question:
     sample_type: str = ""
     rows: int = 20
 
+    def shows(self, position: int) -> bool:
+        """Return whether the row at ``position``, counted from 1, is printed."""
+        return not self.rows or position <= self.rows
+
 
 @dataclasses.dataclass(frozen=True)
 class ValueFormat:
@@ -62,7 +65,31 @@ class ValueFormat:
         return f"{100 * number / self.total:.1f} %" if self.total else "-"
 
 
-def answer(question: Question) -> tuple[list[Line], list[Measurements]]:
+class _Interval(t.NamedTuple):
+    value: float
+    low: float
+    high: float
+    significant: bool | None = None  # None if it was not tested
+
+
+class _Cell(t.NamedTuple):
+    """A value in a view, its confidence interval, and the width of the interval's column."""
+
+    value: int
+    interval: _Interval | None
+    width: int
+
+    def bounds(self, prefix: str = "") -> Row:
+        fields = self.interval._asdict() if self.interval else {}
+        return {prefix + name: end for name, end in fields.items() if name != "value" and end is not None}
+
+    def text(self, scale: ValueFormat, *, share: bool = False) -> str:
+        bounds = f"{scale.value(self.interval.low)} to {scale.value(self.interval.high)}" if self.interval else ""
+        percentage = f" {scale.share(self.value):>8}" if share else ""
+        return f"{scale.value(self.value):>10}{percentage}{bounds.rjust(self.width)}"
+
+
+def answer(question: Question) -> tuple[list[Line], list[Row]]:
     """Return the requested view as terminal lines and as data rows. Raises ProfileError if it cannot be produced."""
     _validate(question)
     profile = read(Path(question.file).expanduser())
@@ -112,7 +139,7 @@ class _ErrorBars:
         except ProfileError:
             self.available = False  # no intervals: not a heap profile, or the sampling rates differ
 
-    def by_location(self, places: sampling.Places, *, test_significance: bool = False) -> dict[Hashable, Measurements]:
+    def by_location(self, places: sampling.Places, *, test_significance: bool = False) -> dict[Hashable, _Interval]:
         """Return each code location's value and confidence interval.
 
         If ``test_significance`` is true and two heaps are compared, also report whether each location's growth is
@@ -120,115 +147,102 @@ class _ErrorBars:
         """
         if self.before is None:
             estimates = sampling.estimate_heap_use(self.profile, self.kind, places)
-            return {
-                place: {"value": estimate.value, "low": estimate.low, "high": estimate.high}
-                for place, estimate in estimates.items()
-            }
+            return {place: _Interval(each.value, each.low, each.high) for place, each in estimates.items()}
         # Cumulative allocation counts can only grow, so test only the in-use values for significance.
-        test_significance = test_significance and self.kind.startswith("inuse_")
-        growths = sampling.growth(
-            self.before, self.profile, self.kind, places, sampling.ALARM if test_significance else 0
-        )
-        fields = ("value", "low", "high", *(("significant",) if test_significance else ()))
-        return {growth.place: {name: getattr(growth, name) for name in fields} for growth in growths}
+        tested = test_significance and self.kind.startswith("inuse_")
+        growths = sampling.growth(self.before, self.profile, self.kind, places, sampling.ALARM if tested else 0)
+        return {
+            each.place: _Interval(each.value, each.low, each.high, each.significant if tested else None)
+            for each in growths
+        }
 
 
 class _Intervals:
     """The confidence intervals for one grouping, such as by function or by line. Empty if the profile has none."""
 
-    def __init__(self, bars: _ErrorBars, places: sampling.Places, prefix: str = "", *, tested: bool = False) -> None:
+    def __init__(self, bars: _ErrorBars, places: sampling.Places, *, tested: bool = False) -> None:
         self.intervals = bars.by_location(places, test_significance=tested) if bars.available else {}
-        self.prefix = prefix
+        self.width = INTERVAL_COLUMN_WIDTH if bars.available else 0
 
-    def for_location(self, place: Hashable, value: int) -> Measurements:
-        """Return the confidence interval of the code location ``place``, or {} if it has none.
+    def cell(self, place: Hashable, value: int) -> _Cell:
+        """Return ``value`` with the interval of the code location ``place``, unless that is of a different number.
 
-        ``value`` is the number shown in the table. If the interval was computed for a different number, {} is returned.
         That happens for a recursive function, whose value is not the sum of its lines' values.
         """
         interval = self.intervals.get(place)
-        if interval is None or interval["value"] != value:
-            return {}
-        return {self.prefix + name: field_value for name, field_value in interval.items() if name != "value"}
+        return _Cell(value, interval if interval and interval.value == value else None, self.width)
+
+
+def _costs(row: views.CostRow | views.Routine | views.Line, flat: _Cell, cum: _Cell) -> Row:
+    return {**row._asdict(), **flat.bounds(), **cum.bounds("cum_")}
 
 
 def _top_view(profile: Profile, question: Question, scale: ValueFormat, bars: _ErrorBars) -> Answer:
     by_package = question.view == "packages"
     rank, keys = (views.by_package, views.packages) if by_package else (views.top, views.functions)
-    flat = _Intervals(bars, views.innermost(keys), tested=True)
-    cum = _Intervals(bars, views.all_frame_keys(keys), "cum_")
-    rows: list[Measurements] = [
-        {**row._asdict(), **flat.for_location(row.name, row.flat), **cum.for_location(row.name, row.cum)}
-        for row in rank(profile, question.sample_type, question.view == "cum")
-    ]
-    return list(_table(rows[: question.rows or None], scale, bars)), rows
+    flats = _Intervals(bars, views.innermost(keys), tested=True)
+    cums = _Intervals(bars, views.all_frame_keys(keys))
+    interval_header = f"{'95 % interval':>{INTERVAL_COLUMN_WIDTH}}" if bars.available else ""
+    header = f"{'flat':>10} {'flat%':>8}{interval_header} {'cum':>10} {'cum%':>8}{interval_header}  function"
+    lines: list[Line] = [[(header, "dim")]]
+    rows: list[Row] = []
+    for row in rank(profile, question.sample_type, question.view == "cum"):
+        flat, cum = flats.cell(row.name, row.flat), cums.cell(row.name, row.cum)
+        rows.append(_costs(row, flat, cum))
+        if question.shows(len(rows)):
+            name = row.name + (f" ({row.inlined})" if row.inlined else "")
+            note = " - grew by more than sampling noise" if flat.interval and flat.interval.significant else ""
+            text = f"{flat.text(scale, share=True)} {cum.text(scale, share=True)}  {name}{note}"
+            lines.append([(text, "problem" if note else "")])
+    return lines, rows
 
 
 def _list_view(profile: Profile, question: Question, scale: ValueFormat, bars: _ErrorBars) -> Answer:
     def routines(location: Location) -> list[tuple[str, str]]:
         return [(name, file) for name, file, _line in views.lines(location)]
 
-    flat, cum = _Intervals(bars, views.innermost(routines)), _Intervals(bars, views.all_frame_keys(routines), "cum_")
-    line_flat = _Intervals(bars, views.innermost(views.lines))
-    line_cum = _Intervals(bars, views.all_frame_keys(views.lines), "cum_")
-    rows: list[Measurements] = []
+    flats, cums = _Intervals(bars, views.innermost(routines)), _Intervals(bars, views.all_frame_keys(routines))
+    line_flats = _Intervals(bars, views.innermost(views.lines))
+    line_cums = _Intervals(bars, views.all_frame_keys(views.lines))
+    lines: list[Line] = []
+    rows: list[Row] = []
     for routine in views.by_line(profile, question.function, question.sample_type):
-        routine_key = (routine.name, routine.file)
-        line_rows = [
-            {
-                **line._asdict(),
-                **line_flat.for_location((*routine_key, line.line), line.flat),
-                **line_cum.for_location((*routine_key, line.line), line.cum),
-            }
+        key = (routine.name, routine.file)
+        flat, cum = flats.cell(key, routine.flat), cums.cell(key, routine.cum)
+        cells = [
+            (line, line_flats.cell((*key, line.line), line.flat), line_cums.cell((*key, line.line), line.cum))
             for line in routine.lines
         ]
-        rows.append(
-            {
-                **routine._asdict(),
-                **flat.for_location(routine_key, routine.flat),
-                **cum.for_location(routine_key, routine.cum),
-                "lines": line_rows,
-            }
-        )
-    lines: list[Line] = []
-    for row in rows[: question.rows or None]:
-        lines.append([(f"{row['name']} in {row['file'] or 'an unknown file'}", "title")])
-        lines.append([(f"{_flat_and_cum(row, scale, bars)}  (flat, cum), {scale.share(require(row, 'cum'))}", "")])
-        lines += [[(f"{_flat_and_cum(line, scale, bars)}  line {line['line']}", "")] for line in rows_at(row, "lines")]
+        rows.append(_costs(routine, flat, cum) | {"lines": [_costs(*of_line) for of_line in cells]})
+        if question.shows(len(rows)):
+            lines.append([(f"{routine.name} in {routine.file or 'an unknown file'}", "title")])
+            lines.append([(f"{flat.text(scale)} {cum.text(scale)}  (flat, cum), {scale.share(routine.cum)}", "")])
+            lines += [[(f"{own.text(scale)} {total.text(scale)}  line {line.line}", "")] for line, own, total in cells]
     return lines, rows
 
 
 def _peek_view(profile: Profile, question: Question, scale: ValueFormat, bars: _ErrorBars) -> Answer:
-    flat = _Intervals(bars, views.innermost(views.functions))
-    cum = _Intervals(bars, views.all_frame_keys(views.functions), "cum_")
+    flats = _Intervals(bars, views.innermost(views.functions))
+    cums = _Intervals(bars, views.all_frame_keys(views.functions))
     matches = views.peek(profile, question.function, question.sample_type)
     matched = {match.row.name for match in matches}
     calls = _Intervals(bars, lambda sample: [call for call in views.calls(sample) if not matched.isdisjoint(call)])
-    rows: list[Measurements] = [
-        {
-            **match.row._asdict(),
-            **flat.for_location(match.row.name, match.row.flat),
-            **cum.for_location(match.row.name, match.row.cum),
-            "callers": [
-                {**edge._asdict(), **calls.for_location((edge.name, match.row.name), edge.value)}
-                for edge in match.callers
-            ],
-            "callees": [
-                {**edge._asdict(), **calls.for_location((match.row.name, edge.name), edge.value)}
-                for edge in match.callees
-            ],
-        }
-        for match in matches
-    ]
+    indent = " " * (11 + calls.width)  # aligns callers and callees with the `cum` columns
     lines: list[Line] = []
-    for row in rows[: question.rows or None]:
-        lines += [
-            [(f"{_edge_columns(edge, scale, bars)}  from {edge['name']}", "dim")] for edge in rows_at(row, "callers")
-        ]
-        lines.append([(f"{_flat_and_cum(row, scale, bars)}  {row['name']}", "title")])
-        lines += [
-            [(f"{_edge_columns(edge, scale, bars)}  in {edge['name']}", "dim")] for edge in rows_at(row, "callees")
-        ]
+    rows: list[Row] = []
+    for row, caller_edges, callee_edges in matches:
+        flat, cum = flats.cell(row.name, row.flat), cums.cell(row.name, row.cum)
+        callers = [(edge, calls.cell((edge.name, row.name), edge.value)) for edge in caller_edges]
+        callees = [(edge, calls.cell((row.name, edge.name), edge.value)) for edge in callee_edges]
+        neighbours: Row = {
+            "callers": [edge._asdict() | cell.bounds() for edge, cell in callers],
+            "callees": [edge._asdict() | cell.bounds() for edge, cell in callees],
+        }
+        rows.append(_costs(row, flat, cum) | neighbours)
+        if question.shows(len(rows)):
+            lines += [[(f"{indent}{cell.text(scale)}  from {edge.name}", "dim")] for edge, cell in callers]
+            lines.append([(f"{flat.text(scale)} {cum.text(scale)}  {row.name}", "title")])
+            lines += [[(f"{indent}{cell.text(scale)}  in {edge.name}", "dim")] for edge, cell in callees]
     return lines, rows
 
 
@@ -238,46 +252,20 @@ def _stacks_view(profile: Profile, question: Question, scale: ValueFormat, bars:
     if question.function:
         matched_names = matching(question.function, {frame.function for group in groups for frame in group.stack})
         groups = [group for group in groups if any(frame.function in matched_names for frame in group.stack)]
-    rows: list[Measurements] = [
-        {
-            "value": group.value,
-            **stacks.for_location((group.stack, group.labels), group.value),
-            "labels": {key: f"{value} {unit}" if unit else value for key, value, unit in group.labels},
-            "stack": [frame._asdict() for frame in group.stack],
-        }
-        for group in groups
-    ]
     lines: list[Line] = []
-    for row in rows[: question.rows or None]:
-        names = [
-            f"{frame['function']} {Path(text_at(frame, 'file')).name}:{frame['line']}"
-            for frame in rows_at(row, "stack")
-        ] or ["<unknown>"]
-        value = f"{scale.value(require(row, 'value')):>10}{_interval(row, scale, bars)}"
-        lines.append([(f"{value}  {names[0]}", "title")])
-        lines += [[(f"{'':{len(value)}}  {key}: {label}", "")] for key, label in tree_at(row, "labels").items()]
-        lines += [[(f"{'':{len(value)}}  {name}", "dim")] for name in names[1:]]
+    rows: list[Row] = []
+    for group in groups:
+        cell = stacks.cell((group.stack, group.labels), group.value)
+        labels = {key: f"{value} {unit}" if unit else value for key, value, unit in group.labels}
+        frames = [frame._asdict() for frame in group.stack]
+        rows.append({"value": group.value, **cell.bounds(), "labels": labels, "stack": frames})
+        if question.shows(len(rows)):
+            names = [f"{frame.function} {Path(frame.file).name}:{frame.line}" for frame in group.stack] or ["<unknown>"]
+            value = cell.text(scale)
+            lines.append([(f"{value}  {names[0]}", "title")])
+            lines += [[(f"{'':{len(value)}}  {key}: {label}", "")] for key, label in labels.items()]
+            lines += [[(f"{'':{len(value)}}  {name}", "dim")] for name in names[1:]]
     return lines, rows
-
-
-def _interval(row: Measurements, scale: ValueFormat, bars: _ErrorBars, prefix: str = "") -> str:
-    """Format a row's confidence interval column, or return "" if the profile has no intervals."""
-    if not bars.available:
-        return ""
-    low, high = value_at(row, f"{prefix}low"), value_at(row, f"{prefix}high")
-    text = "" if low is None or high is None else f"{scale.value(low)} to {scale.value(high)}"
-    return text.rjust(INTERVAL_COLUMN_WIDTH)
-
-
-def _flat_and_cum(row: Measurements, scale: ValueFormat, bars: _ErrorBars) -> str:
-    flat = f"{scale.value(require(row, 'flat')):>10}{_interval(row, scale, bars)}"
-    return f"{flat} {scale.value(require(row, 'cum')):>10}{_interval(row, scale, bars, 'cum_')}"
-
-
-def _edge_columns(edge: Measurements, scale: ValueFormat, bars: _ErrorBars) -> str:
-    """Format a caller's or callee's value and interval, aligned with the `cum` columns."""
-    indent = 11 + (INTERVAL_COLUMN_WIDTH if bars.available else 0)
-    return f"{'':{indent}}{scale.value(require(edge, 'value')):>10}{_interval(edge, scale, bars)}"
 
 
 def _validate(question: Question) -> None:
@@ -297,15 +285,3 @@ def _validate(question: Question) -> None:
         )
     if question.rows < 0:
         raise ProfileError(f"rows is {question.rows}: it must be 0 (all rows) or more.")
-
-
-def _table(rows: list[Measurements], scale: ValueFormat, bars: _ErrorBars) -> Iterator[Line]:
-    interval_header = f"{'95 % interval':>{INTERVAL_COLUMN_WIDTH}}" if bars.available else ""
-    yield [(f"{'flat':>10} {'flat%':>8}{interval_header} {'cum':>10} {'cum%':>8}{interval_header}  function", "dim")]
-    for row in rows:
-        flat_value, cum_value = require(row, "flat"), require(row, "cum")
-        flat = f"{scale.value(flat_value):>10} {scale.share(flat_value):>8}{_interval(row, scale, bars)}"
-        cum = f"{scale.value(cum_value):>10} {scale.share(cum_value):>8}{_interval(row, scale, bars, 'cum_')}"
-        name = text_at(row, "name") + (f" ({row['inlined']})" if row["inlined"] else "")
-        growth_note = " - grew by more than sampling noise" if row.get("significant") else ""
-        yield [(f"{flat} {cum}  {name}{growth_note}", "problem" if growth_note else "")]

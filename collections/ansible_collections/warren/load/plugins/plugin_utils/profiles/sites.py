@@ -14,6 +14,7 @@ import typing as t
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 
+from ...module_utils.records.measurements.profiles import Holder, Site
 from .pprof import views
 from .pprof.profile import Frame, Profile
 
@@ -38,28 +39,6 @@ MIN_UNCONTENDED_DUMPS = 3
 LEAKED_GOROUTINES = 15
 MAX_SITES = 2  # the maximum number of functions to report from one CPU or heap profile
 MAX_RPCS = 6
-
-
-class Holder(t.TypedDict):
-    """The goroutine that others waited for: the holder of a lock, or the one that applies Raft's commits."""
-
-    frames: list[str]
-    state: str
-    share: float
-
-
-class Site(t.TypedDict):
-    """A hot spot: a function with a large share of a profile, or one where many in-flight calls of an RPC were."""
-
-    kind: str  # cpu, heap, goroutines, calls, scheduler, worker or disk
-    function: str
-    frames: list[str]  # the function and up to two callers, as "name (file:line)"
-    share: float
-    total: float  # the profile's total (CPU cores, heap MB or mean goroutine count); `share` is a percentage of it
-    state: t.NotRequired[str]
-    rpc: t.NotRequired[str]
-    holder: t.NotRequired[Holder]
-    dump: t.NotRequired[int]  # the index of the goroutine dump with the most goroutines in this function
 
 
 class _Stack(t.NamedTuple):
@@ -93,7 +72,7 @@ def goroutine_leak_sites(dump: Profile) -> list[Site]:
     """Return the function with the most goroutines, or [] if it has too few of them to suggest a leak."""
     stacks = _stacks(dump)
     largest = _largest("goroutines", stacks, stacks.total(), min_share=0)[:1]
-    return [site for site in largest if site["share"] * site["total"] / 100 >= LEAKED_GOROUTINES]
+    return [site for site in largest if site.share * site.total / 100 >= LEAKED_GOROUTINES]
 
 
 def goroutine_dump_sites(profiles: Sequence[Profile]) -> Iterator[Site]:
@@ -110,19 +89,19 @@ def goroutine_dump_sites(profiles: Sequence[Profile]) -> Iterator[Site]:
     del calls[""]
     for rpc, _count in calls.most_common(MAX_RPCS):
         for site in _most_common_site("calls", dumps, functools.partial(_serves, rpc)):
-            site["rpc"] = rpc
+            site.rpc = rpc
             yield site
     yield from _most_common_site("scheduler", dumps, lambda stack: not stack.rpc and _in_package(stack, "scheduler"))
     yield from _most_common_site("worker", dumps, lambda stack: stack.state != IDLE and _in_package(stack, "worker"))
     syncing_dumps = sum(any(stack.state == DISK for stack in dump) for dump in dumps)
     if syncing_dumps >= MIN_GOROUTINES:
-        yield {
-            "kind": DISK,
-            "function": "",
-            "frames": [],
-            "share": _percent(syncing_dumps, len(dumps)),
-            "total": len(dumps),
-        }
+        yield Site(
+            kind=DISK,
+            function="",
+            frames=[],
+            share=_percent(syncing_dumps, len(dumps)),
+            total=len(dumps),
+        )
 
 
 def _most_common_site(
@@ -140,15 +119,15 @@ def _most_common_site(
     counts = [sum(dump[stack] for stack in top_group) for dump in dumps]
     site = _site(kind, top_group, stacks.total(), stacks.total() / len(dumps))
     typical_stack = top_group.most_common(1)[0][0]
-    site["state"], site["dump"] = typical_stack.state, counts.index(max(counts))
+    site.state, site.dump = typical_stack.state, counts.index(max(counts))
     holder = None
-    if site["state"] == RAFT:
+    if site.state == RAFT:
         holder = _raft_applier([dump for dump, count in zip(dumps, counts, strict=True) if count])
     # Also look for a lock holder if RPC calls are blocked, because a Go channel can serve as a lock.
-    elif site["state"] == LOCK or (site["state"], kind) == (IDLE, "calls"):
+    elif site.state == LOCK or (site.state, kind) == (IDLE, "calls"):
         holder = _find_lock_holder(dumps, counts, typical_stack)
     if holder:
-        site["holder"] = holder
+        site.holder = holder
     yield site
 
 
@@ -167,11 +146,11 @@ def _raft_applier(dumps: Sequence[Counter[_Stack]]) -> Holder | None:
     group = next(iter(_group_stacks(stacks, lambda stack: stack.key)), None)
     if group is None or group.total() < len(dumps) / 2:
         return None
-    return {
-        "frames": _format_frames(group),
-        "state": next(iter(group)).state,
-        "share": _percent(group.total(), len(dumps)),
-    }
+    return Holder(
+        frames=_format_frames(group),
+        state=next(iter(group)).state,
+        share=_percent(group.total(), len(dumps)),
+    )
 
 
 def _find_lock_holder(dumps: Sequence[Counter[_Stack]], waiter_counts: Sequence[int], waiter: _Stack) -> Holder | None:
@@ -227,13 +206,13 @@ def _site(kind: str, group: Counter[_Stack], stacks_total: int, total: float) ->
     """Return the site of a group of stacks. Its share is relative to ``stacks_total``; ``total`` is only reported."""
     share = _percent(group.total(), stacks_total)
     function = next(iter(group)).function
-    return {
-        "kind": kind,
-        "function": function,
-        "frames": _format_frames(group),
-        "share": share,
-        "total": round(total, 2),
-    }
+    return Site(
+        kind=kind,
+        function=function,
+        frames=_format_frames(group),
+        share=share,
+        total=round(total, 2),
+    )
 
 
 def _format_frames(group: Counter[_Stack]) -> list[str]:

@@ -17,9 +17,9 @@ from dataclasses import dataclass
 
 from ....module_utils.generator.engine.recording import WRONG_REPLY_PREFIX
 from ....module_utils.records.measurement import lookup, require, rows_at, tree_at, value_at
+from ....module_utils.records.measurements.profiles import Capture
 from ...profiles.analysis import OBSERVER_FUNCTIONS
 from ...profiles.earlier_captures import FILE
-from ...profiles.model import Capture
 from ...profiles.pprof import reading, views
 from ...results.loader import load
 from ...results.model import Measurements, Results
