@@ -20,9 +20,9 @@ if t.TYPE_CHECKING:
     from ..display.columns import Line
     from .pprof.profile import Location
 
+    Row = dict[str, object]  # of the module's result
     Answer = tuple[list[Line], list[Row]]
 
-Row = dict[str, object]  # of the module's result
 VIEWS = ("top", "cum", "packages", "list", "peek", "stacks")
 OF_A_FUNCTION = ("list", "peek")
 INTERVAL_COLUMN_WIDTH = 22  # width of the confidence interval column, in characters

@@ -72,7 +72,7 @@ def goroutine_leak_sites(dump: Profile) -> list[Site]:
     """Return the function with the most goroutines, or [] if it has too few of them to suggest a leak."""
     stacks = _stacks(dump)
     largest = _largest("goroutines", stacks, stacks.total(), min_share=0)[:1]
-    return [site for site in largest if site.share * site.total / 100 >= LEAKED_GOROUTINES]
+    return [site for site in largest if (site.share or 0) * (site.total or 0) / 100 >= LEAKED_GOROUTINES]
 
 
 def goroutine_dump_sites(profiles: Sequence[Profile]) -> Iterator[Site]:
@@ -181,7 +181,7 @@ def _find_lock_holder(dumps: Sequence[Counter[_Stack]], waiter_counts: Sequence[
     best = max(contrast, key=contrast.__getitem__, default=None)
     if best is None or contrast[best] < (0.8 if few_uncontended else 0.5):
         return None
-    return {"frames": _format_frames(groups[best]), "state": best[1], "share": _percent(presence(best, contended), 1)}
+    return Holder(frames=_format_frames(groups[best]), state=best[1], share=_percent(presence(best, contended), 1))
 
 
 def _largest(kind: str, stacks: Counter[_Stack], total: float, min_share: float = MIN_SITE_SHARE) -> list[Site]:

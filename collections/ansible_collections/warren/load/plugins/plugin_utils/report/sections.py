@@ -16,11 +16,12 @@ from ...module_utils.records.measurement import (
     rows_at,
     tail_of,
     text_at,
-    texts_at,
     tree_at,
     value_at,
     value_of,
 )
+from ...module_utils.records.measurements.profiles import Profiles
+from ...module_utils.records.shapes import load
 from ...module_utils.text.units import number, pluralize, quantity
 from ..display.blocks import Fact, Note, Section, Table
 from ..display.wording import rate_text
@@ -455,14 +456,14 @@ def _rpcs(document: Results) -> Iterator[Entry]:
 
 def _profiles(document: Results) -> Iterator[Entry]:
     """Yield each process's resource use according to its profiles, and where the flame graphs are."""
-    profiles = tree_at(document["measurements"], "profiles")
-    if not profiles.get("captures"):
+    profiles = load(Profiles, tree_at(document["measurements"], "profiles"))
+    if not profiles.captures:
         return
     yield "Profiles"
     for process, text in summary(profiles):
         yield fact(process, text)
     yield fact("Taken", cost(profiles))
-    if pages := texts_at(profiles, "pages"):
+    if pages := profiles.pages:
         yield main_fact("Flame Graphs", pages_text(pages, "profiles/"))
 
 
