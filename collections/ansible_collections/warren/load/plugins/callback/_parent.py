@@ -22,6 +22,9 @@ from ansible.plugins.callback import CallbackBase
 
 from ..plugin_utils.series import inheritance
 
+if t.TYPE_CHECKING:
+    from ansible.playbook import Playbook
+
 
 class CallbackModule(CallbackBase):
     CALLBACK_VERSION = 2.0
@@ -29,7 +32,7 @@ class CallbackModule(CallbackBase):
     CALLBACK_NAME = inheritance.PLUGIN
     CALLBACK_NEEDS_ENABLED = True
 
-    def v2_playbook_on_start(self, playbook: t.Any) -> None:
+    def v2_playbook_on_start(self, playbook: Playbook) -> None:
         try:
             inheritance.received().restore_variables(playbook.get_plays())
         except Exception as error:  # Ansible would only warn, and then test something else than the user asked for

@@ -100,6 +100,14 @@ from ..plugin_utils.results.run_folders import run_folder
 from ..plugin_utils.run.state import PhaseLog, RunState
 from ..plugin_utils.settings.evaluation import Values, is_template
 
+if t.TYPE_CHECKING:
+    from ansible.executor.stats import AggregateStats
+    from ansible.executor.task_result import CallbackTaskResult
+    from ansible.inventory.host import Host
+    from ansible.playbook import Playbook
+    from ansible.playbook.block import Block
+    from ansible.playbook.play import Play
+    from ansible.playbook.task import Task
 PHASE_OF = {
     **PHASE_OF_MODULE,
     "cluster_info": "preflight",
@@ -127,7 +135,7 @@ class CallbackModule(CallbackBase):
     CALLBACK_NAME = "warren.load.junit"
     CALLBACK_NEEDS_ENABLED = True
 
-    def __init__(self, *args: t.Any, **kwargs: t.Any) -> None:
+    def __init__(self, *args: object, **kwargs: object) -> None:
         super().__init__(*args, **kwargs)
         self._cases: dict[tuple[str, str], JUnitCase] = {}
         self._task_start_times: dict[tuple[str, str], float] = {}
@@ -139,48 +147,48 @@ class CallbackModule(CallbackBase):
         self._case_properties = False
         self._timestamp = ""
         self._playbook_case: JUnitCase | None = None
-        self._play: t.Any = None
+        self._play: Play | None = None
         self._is_load_test = False
         self._secrets = SecretCollector()
         self._recorded_logs: dict[str, PhaseLog] = {}
 
     # Each hook below catches its own exceptions; otherwise Ansible would only warn, and the report would be lost.
 
-    def v2_playbook_on_start(self, playbook: t.Any) -> None:
+    def v2_playbook_on_start(self, playbook: Playbook) -> None:
         self._safely(self._on_playbook_start, playbook)
 
-    def v2_playbook_on_play_start(self, play: t.Any) -> None:
+    def v2_playbook_on_play_start(self, play: Play) -> None:
         self._play = play
 
     def v2_playbook_on_no_hosts_matched(self) -> None:
         self._safely(self._set_default_path)
 
-    def v2_runner_on_start(self, host: t.Any, task: t.Any) -> None:
+    def v2_runner_on_start(self, host: Host, task: Task) -> None:
         self._safely(self._on_task_start, host, task)
 
-    def v2_runner_on_ok(self, result: t.Any) -> None:
+    def v2_runner_on_ok(self, result: CallbackTaskResult) -> None:
         self._safely(self._on_ok, result)
 
-    def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
+    def v2_runner_on_failed(self, result: CallbackTaskResult, ignore_errors: bool = False) -> None:
         self._safely(self._on_failed, result, ignore_errors)
 
-    def v2_runner_on_unreachable(self, result: t.Any) -> None:
+    def v2_runner_on_unreachable(self, result: CallbackTaskResult) -> None:
         self._safely(self._on_unreachable, result)
 
-    def v2_runner_on_skipped(self, result: t.Any) -> None:
+    def v2_runner_on_skipped(self, result: CallbackTaskResult) -> None:
         self._safely(self._on_skipped, result)
 
-    def v2_playbook_on_stats(self, stats: t.Any) -> None:
+    def v2_playbook_on_stats(self, stats: AggregateStats) -> None:
         self._safely(self._on_playbook_end, stats)
 
-    def _safely(self, handler: t.Callable[..., None], *args: t.Any) -> None:
+    def _safely(self, handler: t.Callable[..., None], *args: object) -> None:
         try:
             handler(*args)
         except Exception as error:
             self.disabled = True
             self._display.warning(f"warren.load.junit stopped writing: {type(error).__name__}: {error}")
 
-    def _on_playbook_start(self, playbook: t.Any) -> None:
+    def _on_playbook_start(self, playbook: Playbook) -> None:
         if MISSING:
             self.disabled = True
             self._display.warning(MISSING)
@@ -203,7 +211,7 @@ class CallbackModule(CallbackBase):
         self._is_load_test = any(_has_plan(play.tasks) for play in plays)
         self._add_case(self._playbook_case)
 
-    def _on_task_start(self, host: t.Any, task: t.Any) -> None:
+    def _on_task_start(self, host: Host, task: Task) -> None:
         self._task_start_times[ansible_compat.task_id(task), host.get_name()] = time.monotonic()
         self._set_default_path(can_wait=True)
 
@@ -223,15 +231,15 @@ class CallbackModule(CallbackBase):
         self._path = os.path.join(str(folder), "junit.xml")
         self._write()
 
-    def _masked_result(self, result: t.Any) -> dict[str, t.Any]:
+    def _masked_result(self, result: CallbackTaskResult) -> dict[str, t.Any]:
         """Return the task result with secrets masked. Call it before shortening text, which could split a secret."""
         return self._masked(result, result.result)
 
-    def _masked(self, result: t.Any, data: t.Mapping[str, object]) -> dict[str, t.Any]:
+    def _masked(self, result: CallbackTaskResult, data: t.Mapping[str, object]) -> dict[str, t.Any]:
         self._secrets.learn(self._play, result)
         return dict(untrusted.clean(data, lambda text: self._secrets.out_of(untrusted.sanitise_text(text))))
 
-    def _on_ok(self, result: t.Any) -> None:
+    def _on_ok(self, result: CallbackTaskResult) -> None:
         data = result.result
         if constants.DEFAULT_STDOUT_CALLBACK.rpartition(".")[2] == "default" and (line := masked_verdict(result)):
             sys.stdout.write(f"{line}\n")
@@ -258,7 +266,7 @@ class CallbackModule(CallbackBase):
             self._record_run(action, {**data, **_run_from_arguments(result)})
         self._write()
 
-    def _on_failed(self, result: t.Any, ignore_errors: bool) -> None:
+    def _on_failed(self, result: CallbackTaskResult, ignore_errors: bool) -> None:
         data = self._masked_result(result)
         message = _message(data)
         action, phase = _action_and_phase(result)
@@ -283,7 +291,7 @@ class CallbackModule(CallbackBase):
         name = f"[{host_of(result)}] {task}"
         self._add_case(JUnitCase(TASKS, name, "error", self._seconds(result), "task-failed", message, _details(data)))
 
-    def _on_unreachable(self, result: t.Any) -> None:
+    def _on_unreachable(self, result: CallbackTaskResult) -> None:
         message = _message(self._masked_result(result))
         phase = _action_and_phase(result)[1]
         ignored = bool(getattr(result.task, "ignore_unreachable", False))
@@ -294,12 +302,12 @@ class CallbackModule(CallbackBase):
         name = f"[{host_of(result)}] is reachable"
         self._add_case(JUnitCase(HOSTS, name, "error", self._seconds(result), "unreachable", message))
 
-    def _on_skipped(self, result: t.Any) -> None:
+    def _on_skipped(self, result: CallbackTaskResult) -> None:
         phase = _action_and_phase(result)[1]
         if phase is not None and (PHASES, phase) not in self._cases:
             self._record_phase(result, phase, "skipped", "the phase was skipped")
 
-    def _on_playbook_end(self, stats: t.Any) -> None:
+    def _on_playbook_end(self, stats: AggregateStats) -> None:
         if self._playbook_case is None:
             return
         self._set_default_path()
@@ -320,7 +328,7 @@ class CallbackModule(CallbackBase):
             self._cases = dict(zip(self._cases, tolerated(self._cases.values()), strict=True))
         self._write()
 
-    def _record_stage(self, result: t.Any, failure: str = "") -> bool:
+    def _record_stage(self, result: CallbackTaskResult, failure: str = "") -> bool:
         """Add a test case for each phase that a task of the `load` role has logged.
 
         ``failure`` is the task's error message, if any. Return True if one of the test cases now reports that error.
@@ -356,7 +364,7 @@ class CallbackModule(CallbackBase):
                     self._add_case(objective_case(judgement), write=False)
 
     def _record_phase(
-        self, result: t.Any, phase: str, state: CaseState, message: str = "", seconds: float | None = None
+        self, result: CallbackTaskResult, phase: str, state: CaseState, message: str = "", seconds: float | None = None
     ) -> None:
         """Create or update the test case for a phase.
 
@@ -415,7 +423,7 @@ class CallbackModule(CallbackBase):
         for key in ((PHASES, case.name) for case in cases if case.classname == PHASES and case.state in RED):
             self._cases[key] = self._cases.pop(key)
 
-    def _seconds(self, result: t.Any) -> float:
+    def _seconds(self, result: CallbackTaskResult) -> float:
         started = self._task_start_times.get((ansible_compat.task_id(result.task), result.host.get_name()))
         return time.monotonic() - started if started is not None else 0.0
 
@@ -460,7 +468,7 @@ def _no_verdict_message() -> str:
     return f"No load was sent, so nothing was tested{why}."
 
 
-def _has_plan(blocks: t.Iterable[t.Any]) -> bool:
+def _has_plan(blocks: t.Iterable[Block]) -> bool:
     """Return whether ``blocks`` contain, at any depth, a task that plans a load test or runs a series of them."""
     for entry in blocks:
         if hasattr(entry, "block"):
@@ -473,7 +481,7 @@ def _has_plan(blocks: t.Iterable[t.Any]) -> bool:
     return False
 
 
-def _action_and_phase(result: t.Any) -> tuple[str, str | None]:
+def _action_and_phase(result: CallbackTaskResult) -> tuple[str, str | None]:
     """Return a result's action name, without the `warren.load.` prefix, and its phase (None if it has none)."""
     task = result.task
     action = str(getattr(task, "resolved_action", None) or task.action)
@@ -483,7 +491,7 @@ def _action_and_phase(result: t.Any) -> tuple[str, str | None]:
     return name, PHASE_OF.get(name)
 
 
-def _run_from_arguments(result: t.Any) -> dict[str, str]:
+def _run_from_arguments(result: CallbackTaskResult) -> dict[str, str]:
     """Return the run's results folder, id, scale and scenario from the arguments of a `report` task.
 
     The arguments are used because Ansible may redact the task's result, but not its arguments.

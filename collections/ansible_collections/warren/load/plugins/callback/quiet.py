@@ -72,9 +72,9 @@ import re
 import signal
 import sys
 import time
-from collections.abc import Callable, Sequence
+import typing as t
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
-from typing import Any
 
 from ansible import constants as C  # noqa: N812, Ansible's conventional alias
 from ansible.errors import AnsibleError
@@ -92,6 +92,13 @@ from ..plugin_utils.display.host_names import folded
 from ..plugin_utils.phases import PHASE_OF_MODULE
 from ..plugin_utils.results.redaction import SecretCollector, masked_verdict
 
+if t.TYPE_CHECKING:
+    from ansible.executor.stats import AggregateStats
+    from ansible.executor.task_result import CallbackTaskResult
+    from ansible.inventory.host import Host
+    from ansible.playbook.included_file import IncludedFile
+    from ansible.playbook.play import Play
+    from ansible.playbook.task import Task
 DEBUG_ACTIONS = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 # These actions print their own final progress line, so the callback prints no "changed" line for them.
 STEP_ACTIONS = tuple(f"warren.load.{name}" for name in (*PHASE_OF_MODULE, "_run", "cleanup"))
@@ -145,7 +152,7 @@ HIDDEN_RESULT_KEYS = (
 
 @dataclasses.dataclass
 class _RunningTask:
-    task: Any
+    task: Task
     began: float
     hosts: list[str] = dataclasses.field(default_factory=list)  # those that are running it now
     done: int = 0  # hosts on which it did not fail
@@ -169,7 +176,7 @@ def _indented(message: object) -> str:
 class FilteredStream:
     """A text stream wrapper that passes each write through ``edit`` and prints it above the live progress lines."""
 
-    def __init__(self, stream: Any, edit: Callable[[str], str]) -> None:
+    def __init__(self, stream: t.TextIO, edit: Callable[[str], str]) -> None:
         self._stream, self._edit = stream, edit
 
     def write(self, text: str) -> int:
@@ -183,7 +190,7 @@ class FilteredStream:
                 self._stream.flush()
         return len(text)
 
-    def __getattr__(self, name: str) -> Any:
+    def __getattr__(self, name: str) -> object:
         return getattr(self._stream, name)
 
 
@@ -202,7 +209,7 @@ class CallbackModule(Default):
         # Filter stdout, stderr and the log, because warnings, errors and action plugins' output bypass callbacks.
         sys.stdout, sys.stderr = FilteredStream(sys.stdout, self._filter), FilteredStream(sys.stderr, self._filter)
         logging.getLogger("ansible").addFilter(self._filter_log)
-        self._play: Any = None
+        self._play: Play | None = None
         self._has_new_secrets = False
         self._already_shown: set[str] = set()
         self._groups = Groups()
@@ -252,7 +259,7 @@ class CallbackModule(Default):
         if running:
             signal.setitimer(signal.ITIMER_REAL, min(task.next_reminder(now) for task in running) - now)
 
-    def _mark_finished(self, result: Any, *, failed: bool = False) -> None:
+    def _mark_finished(self, result: CallbackTaskResult, *, failed: bool = False) -> None:
         running = self._running_tasks.get(task_id(result.task))
         if running and result.host.name in running.hosts:
             running.hosts.remove(result.host.name)
@@ -262,7 +269,7 @@ class CallbackModule(Default):
         variables = play_variables(self._play) if self._play else {}
         return len(variables.get("ansible_play_hosts", ()))
 
-    def _report(self, word: str, host: str, task: Any, details: Sequence[str] = ()) -> None:
+    def _report(self, word: str, host: str, task: Task, details: Sequence[str] = ()) -> None:
         """Print a change or a failure, or keep it until the task has ended on all hosts that may share its line."""
         # Trouble should not wait for a slow host.
         max_ungrouped = MAX_LISTED_HOSTS if details or word == "retrying" else 1
@@ -294,11 +301,11 @@ class CallbackModule(Default):
         self._print_groups()
         self._running_tasks = {key: task for key, task in self._running_tasks.items() if task.hosts}
 
-    def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
+    def v2_playbook_on_task_start(self, task: Task, is_conditional: bool) -> None:
         self._between_tasks()
         super().v2_playbook_on_task_start(task, is_conditional)
 
-    def v2_playbook_on_handler_task_start(self, task: Any) -> None:
+    def v2_playbook_on_handler_task_start(self, task: Task) -> None:
         self._between_tasks()
         super().v2_playbook_on_handler_task_start(task)
 
@@ -306,11 +313,11 @@ class CallbackModule(Default):
         self._between_tasks()
         super().v2_playbook_on_no_hosts_remaining()
 
-    def v2_playbook_on_stats(self, stats: Any) -> None:
+    def v2_playbook_on_stats(self, stats: AggregateStats) -> None:
         self._between_tasks()
         super().v2_playbook_on_stats(stats if self._display.verbosity else folded_stats(stats))
 
-    def _collect_secrets(self, result: Any) -> None:
+    def _collect_secrets(self, result: CallbackTaskResult) -> None:
         """Collect the secrets in a task result, so that they are masked when the result is shown."""
         try:
             self._secrets.learn(self._play, result)
@@ -319,26 +326,26 @@ class CallbackModule(Default):
             pass
 
     @staticmethod
-    def host_label(result: Any) -> str:
+    def host_label(result: CallbackTaskResult) -> str:
         """Return the host's name for display. For a delegated task, include the host that it was delegated to."""
         return host_of(result)
 
     @staticmethod
-    def _format_task_line(word: str, host: str, task: Any) -> str:
+    def _format_task_line(word: str, host: str, task: Task) -> str:
         """Format a line like `changed   manager-1: Start the first manager`. The role name is shown only with -v."""
         return untrusted.sanitise_line(f"{word:<9} {host}: {task.get_name().rpartition(' : ')[2].strip()}")
 
     def _clean(self, text: str) -> str:
         return self._secrets.out_of(untrusted.sanitise_text(text))
 
-    def _dump_results(self, result: Any, *args: Any, **options: Any) -> str:
+    def _dump_results(self, result: Mapping[str, object], *args: object, **options: object) -> str:
         """Format a task result with secrets masked. Masking comes first, because YAML may wrap a secret over lines."""
         return str(super()._dump_results(untrusted.clean(result, self._clean), *args, **options))
 
-    def _print_task_line(self, word: str, host: str, task: Any, color: str | None = None) -> None:
+    def _print_task_line(self, word: str, host: str, task: Task, color: str | None = None) -> None:
         self._display.display(self._format_task_line(word, host, task), color=color)
 
-    def v2_playbook_on_play_start(self, play: Any) -> None:
+    def v2_playbook_on_play_start(self, play: Play) -> None:
         self._between_tasks()
         if self._display.verbosity:
             super().v2_playbook_on_play_start(play)
@@ -348,11 +355,11 @@ class CallbackModule(Default):
         if self._display.verbosity:
             super().v2_playbook_on_no_hosts_matched()
 
-    def v2_playbook_on_include(self, included_file: Any) -> None:
+    def v2_playbook_on_include(self, included_file: IncludedFile) -> None:
         if self._display.verbosity:
             super().v2_playbook_on_include(included_file)
 
-    def v2_runner_on_start(self, host: Any, task: Any) -> None:
+    def v2_runner_on_start(self, host: Host, task: Task) -> None:
         if self._display.verbosity:
             super().v2_runner_on_start(host, task)
         elif task.action not in ACTIONS_WITH_PROGRESS or task.args.get("stage") in SILENT_STAGES:
@@ -363,11 +370,11 @@ class CallbackModule(Default):
             if not 0 < signal.getitimer(signal.ITIMER_REAL)[0] < FIRST_REMINDER:
                 signal.setitimer(signal.ITIMER_REAL, FIRST_REMINDER)
 
-    def v2_runner_on_skipped(self, result: Any) -> None:
+    def v2_runner_on_skipped(self, result: CallbackTaskResult) -> None:
         self._mark_finished(result)
         super().v2_runner_on_skipped(result)
 
-    def v2_runner_on_unreachable(self, result: Any) -> None:
+    def v2_runner_on_unreachable(self, result: CallbackTaskResult) -> None:
         self._mark_finished(result, failed=True)
         self._collect_secrets(result)
         if self._display.verbosity:
@@ -376,7 +383,7 @@ class CallbackModule(Default):
             message = _indented(result.result.get("msg", ""))
             self._report("UNREACHABLE", self.host_label(result), result.task, [message])
 
-    def v2_runner_retry(self, result: Any) -> None:
+    def v2_runner_retry(self, result: CallbackTaskResult) -> None:
         text = self._format_task_line("retrying", self.host_label(result), result.task)
         if self._display.verbosity:
             self._collect_secrets(result)
@@ -385,17 +392,17 @@ class CallbackModule(Default):
             self._already_shown.add(text)
             self._report("retrying", self.host_label(result), result.task)
 
-    def v2_runner_item_on_failed(self, result: Any) -> None:
+    def v2_runner_item_on_failed(self, result: CallbackTaskResult) -> None:
         self._collect_secrets(result)
         if self._display.verbosity or not (result.task.ignore_unreachable and result.result.get("unreachable")):
             super().v2_runner_item_on_failed(result)
 
-    def v2_runner_item_on_ok(self, result: Any) -> None:
+    def v2_runner_item_on_ok(self, result: CallbackTaskResult) -> None:
         if self._display.verbosity:
             self._collect_secrets(result)
             super().v2_runner_item_on_ok(result)
 
-    def v2_runner_on_ok(self, result: Any) -> None:
+    def v2_runner_on_ok(self, result: CallbackTaskResult) -> None:
         self._mark_finished(result)
         if line := masked_verdict(result):
             sys.stdout.write(f"{line}\n")
@@ -424,7 +431,7 @@ class CallbackModule(Default):
             if result.task.check_mode:  # in check mode, a repeated task would report the same change again
                 self._already_shown.add(text)
 
-    def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
+    def v2_runner_on_failed(self, result: CallbackTaskResult, ignore_errors: bool = False) -> None:
         self._mark_finished(result, failed=True)
         self._collect_secrets(result)
         if result.result.get("reraised") and not self._display.verbosity:

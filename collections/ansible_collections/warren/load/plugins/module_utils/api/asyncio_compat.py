@@ -19,7 +19,7 @@ T = t.TypeVar("T")
 if sys.version_info >= (3, 11):
     timeout = asyncio.timeout
 
-    def run(main: Coroutine[t.Any, t.Any, T], loop_factory: Callable[[], asyncio.AbstractEventLoop]) -> T:
+    def run(main: Coroutine[object, None, T], loop_factory: Callable[[], asyncio.AbstractEventLoop]) -> T:
         """Like `asyncio.run`, but use an event loop created by ``loop_factory``."""
         with asyncio.Runner(loop_factory=loop_factory) as runner:
             return runner.run(main)
@@ -45,7 +45,7 @@ else:
         finally:
             timer.cancel()
 
-    def run(main: Coroutine[t.Any, t.Any, T], loop_factory: Callable[[], asyncio.AbstractEventLoop]) -> T:
+    def run(main: Coroutine[object, None, T], loop_factory: Callable[[], asyncio.AbstractEventLoop]) -> T:
         """Like `asyncio.run`, but use an event loop created by ``loop_factory``."""
         policy, previous = asyncio.DefaultEventLoopPolicy(), asyncio.get_event_loop_policy()
         policy.new_event_loop = loop_factory

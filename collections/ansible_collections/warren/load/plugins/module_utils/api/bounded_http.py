@@ -15,6 +15,8 @@ import threading
 import typing as t
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer  # noqa: TID251
 
+if t.TYPE_CHECKING:
+    import io
 MAX_REQUEST_BYTES = 16 << 10  # maximum bytes of request line plus headers; the body is never read
 IDLE_TIMEOUT = 30.0  # socket timeout for an idle client, in seconds
 # At this many open connections, the server closes the oldest connection that has not yet sent a request.
@@ -24,7 +26,7 @@ MAX_CONNECTIONS = 64
 class _LimitedReader:
     """A stream wrapper that limits how many bytes of a request can be read."""
 
-    def __init__(self, stream: t.Any) -> None:
+    def __init__(self, stream: io.BufferedIOBase) -> None:
         self._stream = stream
         self.bytes_left = MAX_REQUEST_BYTES
 
@@ -62,7 +64,7 @@ class BoundedHandler(BaseHTTPRequestHandler):
             self.server.mark_active(self.connection)
         return is_valid
 
-    def log_message(self, format: str, *arguments: t.Any) -> None:  # noqa: A002
+    def log_message(self, format: str, *arguments: object) -> None:  # noqa: A002
         """Log nothing, because untrusted clients could otherwise fill the disk with log lines."""
 
 
@@ -74,7 +76,7 @@ class BoundedServer(ThreadingHTTPServer):
 
     def __init__(self, address: tuple[str, int], handler: type[BoundedHandler]) -> None:
         self._lock = threading.Lock()
-        self._is_active: dict[t.Any, bool] = {}  # connection -> whether it has sent a request
+        self._is_active: dict[socket.socket, bool] = {}  # connection -> whether it has sent a request
         super().__init__(address, handler)
 
     def server_bind(self) -> None:
@@ -82,13 +84,13 @@ class BoundedServer(ThreadingHTTPServer):
         socketserver.TCPServer.server_bind(self)
         self.server_name, self.server_port = self.socket.getsockname()[:2]
 
-    def mark_active(self, connection: t.Any) -> None:
+    def mark_active(self, connection: socket.socket) -> None:
         """Record that ``connection`` has sent a complete request."""
         with self._lock:
             if connection in self._is_active:
                 self._is_active[connection] = True
 
-    def verify_request(self, request: t.Any, client_address: t.Any) -> bool:
+    def verify_request(self, request: t.Any, client_address: object) -> bool:
         """Admit a new connection, closing an idle one if at the limit. Return False if all connections are busy."""
         with self._lock:
             if len(self._is_active) >= MAX_CONNECTIONS:
@@ -111,7 +113,7 @@ class BoundedServer(ThreadingHTTPServer):
             self._is_active.pop(request, None)
         super().shutdown_request(request)
 
-    def handle_error(self, request: t.Any, client_address: t.Any) -> None:
+    def handle_error(self, request: t.Any, client_address: object) -> None:
         """Ignore clients that hang up."""
         if not isinstance(sys.exc_info()[1], OSError):
             super().handle_error(request, client_address)

@@ -60,7 +60,7 @@ class Call:
         """The canonical name of the call's RPC."""
         return self.request.method
 
-    def __await__(self) -> Generator[t.Any, None, bytes]:
+    def __await__(self) -> Generator[object, None, bytes]:
         if not self.over:
             completion = asyncio.get_running_loop().create_future()
             self.then = lambda: None if completion.done() else completion.set_result(None)

@@ -446,7 +446,7 @@ def open_channel(address: str, resolved: Resolved, *, own_connection: bool = Fal
     """
     if GRPC_IMPORT_ERROR is not None:
         raise GRPC_IMPORT_ERROR
-    options: Sequence[tuple[str, t.Any]] = (
+    options: Sequence[tuple[str, object]] = (
         ("grpc.enable_http_proxy", 0),
         ("grpc.max_receive_message_length", untrusted.MAX_REPLY_BYTES),
         ("grpc.max_send_message_length", -1),

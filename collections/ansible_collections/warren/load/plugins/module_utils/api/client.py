@@ -17,6 +17,8 @@ from .lean_client import LeanClient
 from .message_classes import PROTOBUF_IMPORT_ERROR
 from .schema import METHODS, message
 
+if t.TYPE_CHECKING:
+    from google.protobuf.message import Message
 if GRPC_IMPORT_ERROR is None:
     import grpc
 if PROTOBUF_IMPORT_ERROR is None:
@@ -69,7 +71,7 @@ class Client:
         """Close the connection and cancel the calls in flight."""
         await self.channel.close()
 
-    async def call(self, method: str, request: t.Any = None, timeout: float = CALL_TIMEOUT) -> t.Any:
+    async def call(self, method: str, request: Message | None = None, timeout: float = CALL_TIMEOUT) -> t.Any:
         """Call ``method`` (canonical name) and return the response message. Raises a WarrenError on failure.
 
         If ``request`` is None, an empty request is sent. ``timeout`` is in seconds.

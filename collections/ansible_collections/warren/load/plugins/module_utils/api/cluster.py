@@ -34,6 +34,10 @@ from .schema import message
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from google.protobuf.message import Message
+
+    from ..records.messages import ClusterInfo, ServiceRecord
+
 if GRPC_IMPORT_ERROR is None:
     import grpc
 
@@ -185,12 +189,12 @@ class Cluster:
                 self._open_client(name)
         return self.clients[name]
 
-    async def info(self, manager: str | None = None) -> t.Any:
+    async def info(self, manager: str | None = None) -> ClusterInfo:
         """Return the leader's id and Raft address and the server list, as reported by ``manager`` or any manager."""
         return await self.read("GetClusterInfo", manager=manager)
 
     async def read(
-        self, method: str, request: t.Any = None, manager: str | None = None, timeout: float = CALL_TIMEOUT
+        self, method: str, request: Message | None = None, manager: str | None = None, timeout: float = CALL_TIMEOUT
     ) -> t.Any:
         """Send a read to ``manager`` and return the response. By default, try the last known leader, then the rest."""
         if manager is not None:
@@ -212,7 +216,7 @@ class Cluster:
                 return name
         return None
 
-    async def _identify(self, source: str, info: t.Any) -> None:
+    async def _identify(self, source: str, info: ClusterInfo) -> None:
         """Learn the managers' node ids and Raft addresses from the GetClusterInfo reply of manager ``source``."""
         servers = {server.id: server.address for server in info.servers}
         if len(servers) == 1:
@@ -236,7 +240,7 @@ class Cluster:
         self._node_ids[name] = node_id
         self.managers[name] = dataclasses.replace(self.managers[name], raft_address=raft_address)
 
-    async def _identify_leader(self, source: str, info: t.Any) -> str:
+    async def _identify_leader(self, source: str, info: ClusterInfo) -> str:
         """Return the name of the leader that manager ``source`` reports. Raises WarrenError if it is not listed."""
         await self._identify(source, info)
         matching_names = (name for name in self._node_ids if self.managers[name].raft_address == info.leader_addr)
@@ -318,7 +322,7 @@ class Cluster:
             await asyncio.sleep(RETRY_PAUSE)
 
     async def write(
-        self, method: str, request: t.Any = None, deadline_s: float = 30.0, timeout: float = CALL_TIMEOUT
+        self, method: str, request: Message | None = None, deadline_s: float = 30.0, timeout: float = CALL_TIMEOUT
     ) -> Answer:
         """Send a write to the leader, retrying for up to ``deadline_s`` seconds as long as retrying is safe.
 
@@ -360,7 +364,7 @@ class Cluster:
             if self._leader is None:
                 await asyncio.sleep(RETRY_PAUSE)
 
-    async def _send(self, client: Client, method: str, request: t.Any, timeout: float) -> t.Any:
+    async def _send(self, client: Client, method: str, request: Message | None, timeout: float) -> t.Any:
         """Send a write once. A FAILED_PRECONDITION from a manager that does not lead is raised as NotLeader."""
         try:
             return await client.call(method, request, timeout)
@@ -374,7 +378,7 @@ class Cluster:
             return self._leader, await self.reach(self._leader)
         return await self.leader(max(0.1, end - time.monotonic()))
 
-    async def create_service(self, request: t.Any, deadline_s: float = 30.0) -> Created:
+    async def create_service(self, request: Message, deadline_s: float = 30.0) -> Created:
         """Create a service exactly once, even if the leader changes. The service's name must be unique.
 
         If the outcome of the request is unknown, first make sure that it can no longer take effect: wait for Warren's
@@ -396,15 +400,15 @@ class Cluster:
                 return Created("failed", None, attempts + error.attempts, error)
             sent_at = create_error.sent_at if isinstance(create_error, OutcomeUnknown) else -math.inf
             try:
-                service = await self._find_service_after_barrier(request.name, sent_at, end)
+                found = await self._find_service_after_barrier(request.name, sent_at, end)
             except WarrenError:
                 return Created("ambiguous", None, attempts, create_error)
-            if service is not None:
-                return Created("found", service, attempts, create_error)
+            if found is not None:
+                return Created("found", found, attempts, create_error)
             if isinstance(create_error, (AlreadyExists, _OtherServiceError)):
                 return Created("failed", None, attempts, create_error)
 
-    async def _find_service_after_barrier(self, name: str, sent_at: float, end: float) -> t.Any:
+    async def _find_service_after_barrier(self, name: str, sent_at: float, end: float) -> ServiceRecord | None:
         """Find out whether a CreateService call with an unknown outcome succeeded. Return the service, or None.
 
         The lookup waits until the call, sent at monotonic time ``sent_at``, can no longer take effect. Raises
@@ -429,7 +433,7 @@ class _OtherServiceError(WarrenError):
     """A reply has another service than the one that was named."""
 
 
-def require_name(service: t.Any, name: str, method: str) -> t.Any:
+def require_name(service: ServiceRecord, name: str, method: str) -> ServiceRecord:
     """Return the service if it has this name. Otherwise count the reply as wrong, and raise WarrenError."""
     if service.name == name:
         return service

@@ -19,6 +19,10 @@ from .schema import message
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Iterable
 
+    from google.protobuf.message import Message
+
+    from ..records.messages import NodeRecord
+
 SCHEDULABLE_ROLES = ("worker", "hybrid")
 WITHDRAWN = "withdrawn"
 HOLLOW_LABEL = "warren.load/hollow"
@@ -26,7 +30,7 @@ DISPLACED_LABEL = "warren.load/withdrawn-for"  # the services whose replicas War
 AT_ONCE = 16
 
 
-def is_schedulable(node: t.Any) -> bool:
+def is_schedulable(node: NodeRecord) -> bool:
     return node.role in SCHEDULABLE_ROLES and node.status == "ready"
 
 
@@ -35,14 +39,14 @@ def is_numbered(node_id: str, prefix: str) -> bool:
     return bool(prefix) and node_id.startswith(prefix) and node_id[len(prefix) :].isdigit()
 
 
-def displaced_services(nodes: Iterable[t.Any]) -> list[str]:
+def displaced_services(nodes: Iterable[NodeRecord]) -> list[str]:
     """Return the names of the services for which running hollow workers have withdrawn."""
     labels = (node.labels.get(DISPLACED_LABEL, "") for node in nodes if node.status == "ready")
     return sorted({name for label in labels for name in label.split(",") if name})
 
 
 async def withdraw(
-    write: Callable[[str, t.Any], Awaitable[object]], nodes: Iterable[t.Any], displaced: Iterable[str] = ()
+    write: Callable[[str, Message], Awaitable[object]], nodes: Iterable[NodeRecord], displaced: Iterable[str] = ()
 ) -> None:
     """Keep the scheduler from placing more containers on ``nodes``. Raises WarrenError.
 
@@ -65,7 +69,9 @@ async def withdraw(
     )
 
 
-async def write_all(write: Callable[[str, t.Any], Awaitable[object]], method: str, requests: Iterable[t.Any]) -> None:
+async def write_all(
+    write: Callable[[str, Message], Awaitable[object]], method: str, requests: Iterable[Message]
+) -> None:
     """Send the requests, a few at a time. Raises the first WarrenError, once no call is in flight any more."""
     unsent_requests = iter(requests)
 

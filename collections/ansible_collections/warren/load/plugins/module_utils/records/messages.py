@@ -96,4 +96,6 @@ class RaftServer(t.Protocol):
 class ClusterInfo(t.Protocol):
     """The reply to GetClusterInfo."""
 
+    leader_id: str
+    leader_addr: str
     servers: Sequence[RaftServer]

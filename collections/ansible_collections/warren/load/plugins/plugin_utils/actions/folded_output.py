@@ -12,6 +12,8 @@ from ...module_utils.text.host_trouble import gist
 from ..ansible_glue.ansible_compat import AggregateStats
 from ..display.host_names import folded
 
+if t.TYPE_CHECKING:
+    from ansible.playbook.task import Task
 MAX_LISTED_HOSTS = 3  # hosts that a line names; more are counted
 MAX_RECAP_LINES = 10  # with more hosts, those with equal counts share a line
 COUNTERS = ("ok", "failures", "dark", "changed", "skipped", "rescued", "ignored")
@@ -22,7 +24,7 @@ class HostGroup:
     """The hosts on which a task had the same outcome. ``details`` are the lines of the first of them."""
 
     word: str
-    task: t.Any
+    task: Task
     details: list[str]
     hosts: list[str] = dataclasses.field(default_factory=list)
 
@@ -36,7 +38,7 @@ class Groups:
     def __len__(self) -> int:
         return len(self._groups)
 
-    def add(self, word: str, host: str, task: t.Any, details: t.Sequence[str] = ()) -> None:
+    def add(self, word: str, host: str, task: Task, details: t.Sequence[str] = ()) -> None:
         reason = gist(host.partition(" ")[0], " ".join(details))
         group = self._groups.setdefault((word, task.get_name(), reason), HostGroup(word, task, list(details)))
         group.hosts.append(host)

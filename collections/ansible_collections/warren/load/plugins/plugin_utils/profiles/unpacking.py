@@ -42,7 +42,7 @@ class _Captured(Record):
     unavailable: Sequence[str] = ABSENT
 
 
-def unpack(archive: Path, folder: Path, rows: list[Capture]) -> tuple[list[Capture], list[str]]:
+def unpack(archive: Path, folder: Path, rows: Iterable[object]) -> tuple[list[Capture], list[str]]:
     """Extract an archive's profiles into ``folder`` with mode 0600. Return (metadata rows, error messages).
 
     Each returned row gains the key ``top``, the profile's top function. Unreadable profiles are discarded, as are empty
@@ -50,7 +50,7 @@ def unpack(archive: Path, folder: Path, rows: list[Capture]) -> tuple[list[Captu
     """
     unpacked: list[Capture] = []
     notes: list[str] = []
-    pending_rows = {row.file: row for row in rows}
+    pending_rows = {row.file: row for row in (load(Capture, row) for row in rows)}
     try:
         with tarfile.open(archive, mode="r:") as packed:
             for member in packed:

@@ -133,7 +133,7 @@ def changes(before: Profile, after: Profile, sample_type: str = "inuse_space") -
     column = after.column(sample_type)
     allocated, in_use = (1, 3) if sample_type.endswith("_space") else (0, 2)
     # Go hides the runtime's innermost frames, so several samples may have the same stack. Add them up.
-    totals_by_stack: dict[tuple[t.Any, ...], tuple[Sample, tuple[list[int], list[int]]]] = {}
+    totals_by_stack: dict[tuple[object, ...], tuple[Sample, tuple[list[int], list[int]]]] = {}
     for side, profile in enumerate((before, after)):
         for sample in profile.samples:
             _first, sides = totals_by_stack.setdefault((sample.stack, sample.labels), (sample, ([0] * 4, [0] * 4)))

@@ -14,6 +14,7 @@ from pathlib import Path
 from ....module_utils.judge.causes import PHASE_FAMILIES
 from ....module_utils.records.measurement import rows_at, texts_at, tree_at, value_at
 from ....module_utils.records.measurements import tree
+from ....module_utils.records.measurements.profiles import ProfileReport, Site
 from ....module_utils.records.shapes import load
 from ....module_utils.records.step import StepRecord
 from ...measure import bed_failures, defects, published_targets
@@ -103,8 +104,8 @@ def fold(
         or value_at(observations.resources, "ended")
     )
     sites, site_errors = captured.with_shared_profiles(
-        [site for result in observations.samplers for site in rows_at(result, "sites")],
-        rows_at(observations.profiles, "profiles.captures"),
+        [load(Site, site) for result in observations.samplers for site in rows_at(result, "sites")],
+        load(ProfileReport, observations.profiles).profiles.captures,
         Path(observations.profiles_dir),
     )
     # Faults and searches lose workers on purpose.

@@ -13,7 +13,6 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import ssl
-import typing as t
 from pathlib import Path
 
 import grpc
@@ -29,20 +28,20 @@ class _Anonymous(grpc.GenericRpcHandler):
     def __init__(self, api: grpc.GenericRpcHandler) -> None:
         self._api = api
 
-    def service(self, handler_call_details: t.Any) -> t.Any:
+    def service(self, handler_call_details: grpc.HandlerCallDetails) -> grpc.RpcMethodHandler:
         if handler_call_details.method.endswith("/RequestCertificate"):
             return self._api.service(handler_call_details)
         return grpc.unary_unary_rpc_method_handler(_refuse)
 
 
-async def _refuse(_request: bytes, context: t.Any) -> None:
+async def _refuse(_request: bytes, context: grpc.aio.ServicerContext) -> None:
     await context.abort(grpc.StatusCode.UNAUTHENTICATED, "client certificate required")
 
 
 class CertificateGate:
     """A TLS proxy in front of ``server``, which serves ``api`` and has not been started."""
 
-    def __init__(self, server: t.Any, api: grpc.GenericRpcHandler) -> None:
+    def __init__(self, server: grpc.aio.Server, api: grpc.GenericRpcHandler) -> None:
         self._servers = (server, grpc.aio.server(handlers=(_Anonymous(api),)))
         self._full_port, self._anonymous_port = (
             backend.add_insecure_port(f"{LOOPBACK}:0") for backend in self._servers

@@ -25,7 +25,7 @@ class _CommandError(Exception):
 
 
 async def _call(
-    address: str, method: str, *, failed_to: str, security: Security | None = None, **fields: t.Any
+    address: str, method: str, *, failed_to: str, security: Security | None = None, **fields: object
 ) -> t.Any:
     """Make one RPC to the manager at ``address``. A TLS manager requires the CLI's saved certificate."""
     path = certificates.folder("cli")
@@ -48,7 +48,7 @@ async def _call(
 
 
 def _command(
-    handler: t.Callable[[argparse.Namespace], t.Coroutine[t.Any, t.Any, None]],
+    handler: t.Callable[[argparse.Namespace], t.Coroutine[object, None, None]],
 ) -> t.Callable[[argparse.Namespace], int]:
     def run(arguments: argparse.Namespace) -> int:
         try:

@@ -119,7 +119,7 @@ class ContainerWorker(HollowWorker):
     def _begin_stop(self, container_id: str, now: float) -> None:
         self._spawn(self._stop_container(container_id, now))
 
-    def _spawn(self, coroutine: t.Coroutine[t.Any, t.Any, None]) -> None:
+    def _spawn(self, coroutine: t.Coroutine[object, None, None]) -> None:
         task = asyncio.get_running_loop().create_task(coroutine)
         self._tasks.add(task)
         task.add_done_callback(self._tasks.discard)

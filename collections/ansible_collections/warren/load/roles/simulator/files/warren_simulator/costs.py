@@ -54,7 +54,7 @@ class IdealCosts:
 
     batches = True
 
-    async def commit(self, submit: Callable[[], Awaitable[t.Any]]) -> t.Any:
+    async def commit(self, submit: Callable[[], Awaitable[object]]) -> object:
         """Submit the commit without delay."""
         return await submit()
 
@@ -87,7 +87,7 @@ class MeasuredCosts:
         self._scanned_at = now
         return 1 + CONTENTION * min(1.0, self._scanned / time_constant) ** 2
 
-    async def commit(self, submit: Callable[[], Awaitable[t.Any]]) -> t.Any:
+    async def commit(self, submit: Callable[[], Awaitable[object]]) -> object:
         """Wait for earlier commits and for the simulated disk write, then submit the commit."""
         await self.wait_for_disk()
         return await submit()

@@ -23,6 +23,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from ansible_collections.warren.load.plugins.module_utils.api.client import Client
+    from ansible_collections.warren.load.plugins.module_utils.records.messages import NodeRecord
 
     from .hollow import ForeignContainer
 
@@ -69,6 +70,6 @@ class ForeignReplicas:
         return self._names[service_id]
 
 
-async def _schedulable_hollow_nodes(client: Client) -> list[t.Any]:
+async def _schedulable_hollow_nodes(client: Client) -> list[NodeRecord]:
     nodes = (await client.call("ListNodes")).nodes
     return [node for node in nodes if hollow_nodes.HOLLOW_LABEL in node.labels and hollow_nodes.is_schedulable(node)]

@@ -31,6 +31,8 @@ from ansible_collections.warren.load.plugins.module_utils.records.run_names impo
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
+    from . import wire
+
 # The timers of Warren's worker, in simulated seconds (divide by the clock factor to get real seconds).
 MONITOR_TICK = 5.0  # between checks whether a container has exited
 STOP_TIME = 0.1  # to stop and delete a container that exits on SIGTERM
@@ -175,10 +177,10 @@ class HollowWorker:
                 elif self._is_foreign(record):
                     self._note_foreign(record)
 
-    def _is_foreign(self, record: t.Any) -> bool:
+    def _is_foreign(self, record: wire.Container) -> bool:
         return self.behaviour.load_only and is_foreign(record.service_name)
 
-    def _note_foreign(self, record: t.Any) -> None:
+    def _note_foreign(self, record: wire.Container) -> None:
         if record.desired_state == "running" and record.actual_state not in (FAILED, COMPLETE):
             self.foreign.append(ForeignContainer(record.id, record.service_id))
 

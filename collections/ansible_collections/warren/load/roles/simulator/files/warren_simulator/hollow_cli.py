@@ -28,6 +28,8 @@ from .hollow import DEFECTS, Behaviour
 if t.TYPE_CHECKING:
     from collections.abc import Callable
 
+    from . import wire
+
 
 def _parse_address(text: str) -> str:
     try:
@@ -202,7 +204,9 @@ def certificate_folder(node_id: str) -> Path:
     return Path(os.environ.get("HOME", ".")) / ".warren" / "certs" / f"worker-{node_id}"
 
 
-async def _request_certificate(address: str, resolved: Resolved, node_id: str, token: str) -> t.Any:
+async def _request_certificate(
+    address: str, resolved: Resolved, node_id: str, token: str
+) -> wire.RequestCertificateResponse:
     async with Client(address, resolved, Dialect.CONTAINERS) as client:
         request = message("RequestCertificateRequest")(node_id=node_id, token=token)
         return await client.call("RequestCertificate", request)

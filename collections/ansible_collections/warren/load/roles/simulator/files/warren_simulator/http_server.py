@@ -46,8 +46,8 @@ class Health:
     def _uptime(self) -> str:
         return f"{time.monotonic() - self._started:.9f}s"
 
-    def _body(self, status: str, components: dict[str, str], text: str = "") -> dict[str, t.Any]:
-        body: dict[str, t.Any] = {
+    def _body(self, status: str, components: dict[str, str], text: str = "") -> dict[str, object]:
+        body: dict[str, object] = {
             "status": status,
             "timestamp": datetime.datetime.now(datetime.timezone.utc).isoformat().replace("+00:00", "Z"),
             "components": components,
@@ -56,7 +56,7 @@ class Health:
             body["message"] = text
         return {**body, "version": VERSION, "uptime": self._uptime}
 
-    def health(self) -> tuple[int, dict[str, t.Any]]:
+    def health(self) -> tuple[int, dict[str, object]]:
         """Return the status code and body for /health."""
         states = {
             name: f"unhealthy: {problem}" if problem else "healthy" for name, problem in sorted(self._problems.items())
@@ -64,7 +64,7 @@ class Health:
         is_unhealthy = any(self._problems.values())
         return (503 if is_unhealthy else 200), self._body("unhealthy" if is_unhealthy else "healthy", states)
 
-    def ready(self) -> tuple[int, dict[str, t.Any]]:
+    def ready(self) -> tuple[int, dict[str, object]]:
         """Return the status code and body for /ready."""
         states, text = {}, ""
         for name in COMPONENTS:
@@ -77,7 +77,7 @@ class Health:
                 states[name] = "ready"
         return (503 if text else 200), self._body("not_ready" if text else "ready", states, text)
 
-    def live(self) -> tuple[int, dict[str, t.Any]]:
+    def live(self) -> tuple[int, dict[str, object]]:
         """Return the status code and body for /live."""
         return 200, {"status": "alive", "uptime": self._uptime}
 

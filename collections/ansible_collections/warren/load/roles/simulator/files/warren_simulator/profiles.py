@@ -104,7 +104,7 @@ def _objects_by_type() -> tuple[dict[str, int], dict[str, int]]:
     sizes: dict[str, int] = {}
     seen_ids: set[int] = set()
 
-    def add(obj: t.Any) -> None:
+    def add(obj: object) -> None:
         if id(obj) in seen_ids:
             return
         seen_ids.add(id(obj))

@@ -18,6 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.schema import mess
 from .store import set_time
 
 if t.TYPE_CHECKING:
+    from . import wire
     from .manager import Manager
     from .store import Command
 
@@ -26,11 +27,11 @@ NAP_EVERY = 10  # with the simulated bug `scheduler-nap`, the scheduler sleeps o
 TIME_SLICE = 0.05  # the scheduler commits its work and yields to the API handlers after this many seconds
 
 
-def _is_active(container: t.Any) -> bool:
+def _is_active(container: wire.Container) -> bool:
     return container.desired_state == "running" and container.actual_state in ACTIVE
 
 
-def _age(service: t.Any) -> float:
+def _age(service: wire.Service) -> float:
     """Return the seconds since the service was created."""
     return time.time() - service.created_at.seconds - service.created_at.nanos / 1e9
 
@@ -41,7 +42,7 @@ def schedulable_nodes(manager: Manager) -> list[str]:
     return [node.id for node in manager.store.nodes if node.role in roles and node.status == "ready"]
 
 
-def new_container(service: t.Any, node_id: str) -> Command:
+def new_container(service: wire.Service, node_id: str) -> Command:
     """Return the command that creates a container record for ``service`` on a node."""
     container = message("Container")(
         id=str(uuid.uuid4()),
@@ -62,7 +63,7 @@ def new_container(service: t.Any, node_id: str) -> Command:
     return "put", "containers", container.SerializeToString()
 
 
-def plan_global(service: t.Any, node_ids: list[str], containers: list[t.Any]) -> list[Command]:
+def plan_global(service: wire.Service, node_ids: list[str], containers: list[wire.Container]) -> list[Command]:
     """Return commands that keep one container on each of ``node_ids``, and shut down containers on other nodes."""
     covered = {container.node_id for container in containers if _is_active(container)}
     commands = [new_container(service, node_id) for node_id in node_ids if node_id not in covered]
@@ -75,7 +76,13 @@ def plan_global(service: t.Any, node_ids: list[str], containers: list[t.Any]) ->
 
 
 def plan_replicated(
-    service: t.Any, node_ids: list[str], containers: list[t.Any], *, spread: bool, withheld: int = 0, turn: int = 0
+    service: wire.Service,
+    node_ids: list[str],
+    containers: list[wire.Container],
+    *,
+    spread: bool,
+    withheld: int = 0,
+    turn: int = 0,
 ) -> list[Command]:
     """Return commands that bring a service to its replica count. ``node_ids`` and ``containers`` are sorted by id.
 
@@ -172,12 +179,12 @@ class Scheduler:
             if running:
                 await self._commit([("steer", running[self._passes % len(running)].id, "shutdown", "", "")])
 
-    def _is_within_defect_age(self, service: t.Any, defect: str) -> bool:
+    def _is_within_defect_age(self, service: wire.Service, defect: str) -> bool:
         """Return whether ``defect`` is enabled and the service's age in seconds is below the defect's parameter."""
         defects = self._manager.defects
         return defect in defects and _age(service) < defects.number(defect)
 
-    def _is_past_defect_age(self, service: t.Any, defect: str) -> bool:
+    def _is_past_defect_age(self, service: wire.Service, defect: str) -> bool:
         defects = self._manager.defects
         return defect in defects and _age(service) >= defects.number(defect)
 

@@ -27,8 +27,16 @@ from .scheduler import schedulable_nodes
 from .store import SECOND, set_time, timestamp_to_ns, wrap_as_field_one
 
 if t.TYPE_CHECKING:
+    from . import wire
     from .manager import Manager
-    from .store import Command, Table
+    from .store import Command, Stored, Table
+
+    _Handler = t.Callable[[bytes, grpc.aio.ServicerContext], t.Awaitable[bytes | None]]
+
+    class _IdOrName(t.Protocol):
+        id: str
+        name: str
+
 
 MAX_STATES_PER_ENTRY = 400  # maximum container states per Raft log entry
 HEALTHY_GRACE = 30.0  # seconds before the first health check of a new version
@@ -86,7 +94,7 @@ class Service:
         except CommitError as error:
             raise Refused(f"failed to {failed_to}: failed to apply command: {error}") from error
 
-    def _get_or_refuse(self, table: Table, record_id: str, noun: str) -> t.Any:
+    def _get_or_refuse(self, table: Table[Stored], record_id: str, noun: str) -> Stored:
         record = table.get(record_id)
         if record is None:
             raise Refused(f"{noun} not found: {noun} not found: {record_id}")
@@ -105,7 +113,7 @@ class Service:
 
     # -- nodes
 
-    async def register_node(self, request: t.Any) -> bytes:
+    async def register_node(self, request: wire.RegisterNodeRequest) -> bytes:
         self._require_leader()
         if not request.HasField("resources"):
             if "register-crash" in self.manager.defects.repairs:
@@ -126,7 +134,7 @@ class Service:
         await self._commit(("put", "nodes", node.SerializeToString()), "create node")
         return message("RegisterNodeResponse")(node=node, overlay_ip=node.overlay_ip).SerializeToString()
 
-    async def heartbeat(self, request: t.Any) -> bytes:
+    async def heartbeat(self, request: wire.HeartbeatRequest) -> bytes:
         """Record a worker's heartbeat and container states.
 
         With the `measured` cost model, this takes one commit for the node and one per container, even if nothing has
@@ -171,23 +179,23 @@ class Service:
                 continue  # like Warren, ignore a failed commit of a container's state
         return _status_response("ok")
 
-    async def list_nodes(self, request: t.Any) -> bytes:
+    async def list_nodes(self, request: wire.ListNodesRequest) -> bytes:
         nodes = self.store.nodes
         if not request.role_filter:
             return nodes.list()
         return nodes.join(node for node in nodes if node.role == request.role_filter)
 
-    async def get_node(self, request: t.Any) -> bytes:
+    async def get_node(self, request: wire.GetNodeRequest) -> bytes:
         return self.store.nodes.encoded(self._get_or_refuse(self.store.nodes, request.id, "node"))
 
-    async def remove_node(self, request: t.Any) -> bytes:
+    async def remove_node(self, request: wire.RemoveNodeRequest) -> bytes:
         self._require_leader()
         await self._commit(("delete", "nodes", request.id), "remove node")
         return _status_response("ok")
 
     # -- services
 
-    def _build_service_record(self, request: t.Any) -> t.Any:
+    def _build_service_record(self, request: wire.CreateServiceRequest) -> wire.Service:
         """Build the service record that Warren stores for a CreateServiceRequest.
 
         Warren drops the command, the volumes, the stop timeout, and all but three of the update settings.
@@ -220,7 +228,7 @@ class Service:
         set_time(service.updated_at, now)
         return service
 
-    async def create_service(self, request: t.Any) -> bytes:
+    async def create_service(self, request: wire.CreateServiceRequest) -> bytes:
         start = time.perf_counter()
         defects = self.manager.defects
         try:
@@ -249,11 +257,11 @@ class Service:
         """Warren reads, changes and commits a service without a lock, unless `lost-updates` is repaired."""
         return self._service_lock if LOST_UPDATES.id in self.manager.defects.repairs else contextlib.nullcontext()
 
-    async def update_service(self, request: t.Any) -> bytes:
+    async def update_service(self, request: wire.UpdateServiceRequest) -> bytes:
         async with self._service_turn():
             return await self._update_service(request)
 
-    async def _update_service(self, request: t.Any) -> bytes:
+    async def _update_service(self, request: wire.UpdateServiceRequest) -> bytes:
         start = time.perf_counter()
         try:
             self._require_leader()
@@ -277,7 +285,7 @@ class Service:
             self.manager.metrics.observe("warren_service_update_duration_seconds", time.perf_counter() - start)
         return wrap_as_field_one(encoded)
 
-    async def delete_service(self, request: t.Any) -> bytes:
+    async def delete_service(self, request: wire.DeleteServiceRequest) -> bytes:
         start = time.perf_counter()
         try:
             self._require_leader()
@@ -303,7 +311,7 @@ class Service:
             self.manager.metrics.observe("warren_service_delete_duration_seconds", time.perf_counter() - start)
         return _status_response("ok")
 
-    def _maybe_resurrect(self, service: t.Any) -> None:
+    def _maybe_resurrect(self, service: wire.Service) -> None:
         """Make every Nth deleted service reappear, at most once per service, if the simulated bug `undead` is on."""
         if service.id in self._undead:
             return
@@ -312,16 +320,16 @@ class Service:
             self._undead.add(service.id)
             self._spawn(self._resurrect(service))
 
-    async def _resurrect(self, service: t.Any) -> None:
+    async def _resurrect(self, service: wire.Service) -> None:
         await asyncio.sleep(REAPPEAR_DELAY)
         await self.manager.try_commit_all([("put", "services", service.SerializeToString())])
 
-    def _spawn(self, coroutine: t.Coroutine[t.Any, t.Any, None]) -> None:
+    def _spawn(self, coroutine: t.Coroutine[object, None, None]) -> None:
         task = asyncio.create_task(coroutine)
         self._background.add(task)
         task.add_done_callback(self._background.discard)
 
-    async def get_service(self, request: t.Any) -> bytes:
+    async def get_service(self, request: wire.GetServiceRequest) -> bytes:
         services = self.store.services
         if "broken-get" in self.manager.defects:
             raise Refused("failed to read service: invalid argument")
@@ -335,7 +343,7 @@ class Service:
             raise Refused(f"service not found: service not found: {request.name}")
         return services.encoded(service)
 
-    async def list_services(self, _request: t.Any) -> bytes:
+    async def list_services(self, _request: wire.Message) -> bytes:
         await self.manager.limits.before_list()
         if "slow-list" in self.manager.defects:
             await asyncio.sleep(self.manager.defects.number("slow-list") / 1000)
@@ -364,7 +372,7 @@ class Service:
             return t.cast(bytes, reply.SerializeToString())
         return services.list()
 
-    async def update_service_image(self, request: t.Any) -> bytes:
+    async def update_service_image(self, request: wire.UpdateServiceImageRequest) -> bytes:
         self._require_leader()
         if not request.id:
             raise Refused("service id is required")
@@ -417,7 +425,7 @@ class Service:
                 return
             await asyncio.sleep(self.manager.clock.real(1.0))
 
-    async def _deploy_side_by_side(self, service: t.Any, image: str) -> None:
+    async def _deploy_side_by_side(self, service: wire.Service, image: str) -> None:
         clone = message("Service")()
         clone.CopyFrom(service)
         clone.id, clone.image = _new_id(), image
@@ -436,7 +444,7 @@ class Service:
                 self.manager.crash("panic: assignment to entry in nil map (simulated)")
         await self.manager.try_commit_all([("delete", "services", clone.id)])
 
-    async def rollback_service(self, request: t.Any) -> bytes:
+    async def rollback_service(self, request: wire.RollbackServiceRequest) -> bytes:
         self._require_leader()
         if not request.id:
             raise Refused("service id is required")
@@ -446,19 +454,19 @@ class Service:
 
     # -- containers
 
-    async def update_container_status(self, request: t.Any) -> bytes:
+    async def update_container_status(self, request: wire.UpdateContainerStatusRequest) -> bytes:
         self._get_or_refuse(self.store.containers, request.container_id, self.noun)
         state = (request.container_id, request.actual_state, request.runtime_container_id)
         await self._commit(("states", [state]), f"update {self.noun}")
         return _status_response("ok")
 
-    async def report_container_health(self, request: t.Any) -> bytes:
+    async def report_container_health(self, request: wire.ReportContainerHealthRequest) -> bytes:
         self._get_or_refuse(self.store.containers, request.container_id, self.noun)
         health = ("health", request.container_id, request.healthy, request.message)
         await self._commit(health, f"update {self.noun} health")
         return _status_response("ok")
 
-    async def list_containers(self, request: t.Any) -> bytes:
+    async def list_containers(self, request: wire.ListContainersRequest) -> bytes:
         containers = self.store.containers
         if "slow-containers" in self.manager.defects:
             await asyncio.sleep(self.manager.defects.number("slow-containers") / 1000)
@@ -467,7 +475,7 @@ class Service:
             return containers.join(containers.of_service(request.service_id))
         return containers.encoded_list_for_node(request.node_id) if request.node_id else containers.list()
 
-    async def get_container(self, request: t.Any) -> bytes:
+    async def get_container(self, request: wire.GetContainerRequest) -> bytes:
         container = self._get_or_refuse(self.store.containers, request.id, self.noun)
         if "wrong-container" in self.manager.defects:
             replicas = self.store.containers.of_service(container.service_id)
@@ -480,7 +488,7 @@ class Service:
 
     # -- secrets and volumes
 
-    async def create_secret(self, request: t.Any) -> bytes:
+    async def create_secret(self, request: wire.CreateSecretRequest) -> bytes:
         self._require_leader()
         if not request.data:
             raise Refused("failed to encrypt secret: cannot encrypt empty data")
@@ -497,24 +505,24 @@ class Service:
         key = hashlib.sha256(self.manager.options.node_id.encode()).digest()
         return nonce + AESGCM(key).encrypt(nonce, plaintext, None)
 
-    async def get_secret_by_name(self, request: t.Any) -> bytes:
+    async def get_secret_by_name(self, request: wire.GetSecretByNameRequest) -> bytes:
         secret = self.store.secrets.named(request.name)
         if secret is None:
             raise Refused(f"failed to get secret: secret not found: {request.name}")
         return self.store.secrets.encoded(secret)
 
-    async def delete_secret(self, request: t.Any) -> bytes:
+    async def delete_secret(self, request: wire.DeleteSecretRequest) -> bytes:
         self._require_leader()
         await self._commit(("delete", "secrets", request.id), "delete secret")
         return _status_response("ok")
 
-    async def list_secrets(self, _request: t.Any) -> bytes:
+    async def list_secrets(self, _request: wire.Message) -> bytes:
         reply = message("ListSecretsResponse")(secrets=list(self.store.secrets))
         for secret in reply.secrets:
             secret.ClearField("data")
         return t.cast(bytes, reply.SerializeToString())
 
-    async def create_volume(self, request: t.Any) -> bytes:
+    async def create_volume(self, request: wire.CreateVolumeRequest) -> bytes:
         self._require_leader()
         volume = message("Volume")(
             id=_new_id(), name=request.name, driver=request.driver, driver_opts=request.driver_opts
@@ -524,30 +532,30 @@ class Service:
         await self._commit(("put", "volumes", encoded), "create volume")
         return wrap_as_field_one(encoded)
 
-    async def get_volume_by_name(self, request: t.Any) -> bytes:
+    async def get_volume_by_name(self, request: wire.GetVolumeByNameRequest) -> bytes:
         volume = self.store.volumes.named(request.name)
         if volume is None:
             raise Refused(f"failed to get volume: volume not found: {request.name}")
         return self.store.volumes.encoded(volume)
 
-    async def delete_volume(self, request: t.Any) -> bytes:
+    async def delete_volume(self, request: wire.DeleteVolumeRequest) -> bytes:
         self._require_leader()
         await self._commit(("delete", "volumes", request.id), "delete volume")
         return _status_response("ok")
 
-    async def list_volumes(self, _request: t.Any) -> bytes:
+    async def list_volumes(self, _request: wire.Message) -> bytes:
         return self.store.volumes.list()
 
     # -- cluster
 
-    async def generate_join_token(self, request: t.Any) -> bytes:
+    async def generate_join_token(self, request: wire.GenerateJoinTokenRequest) -> bytes:
         self._require_leader()
         token = self.manager.tokens.generate(request.role)
         reply = message("GenerateJoinTokenResponse")(token=token.text, role=token.role)
         set_time(reply.expires_at, int(token.expires * SECOND))
         return t.cast(bytes, reply.SerializeToString())
 
-    async def join_cluster(self, request: t.Any) -> bytes:
+    async def join_cluster(self, request: wire.JoinClusterRequest) -> bytes:
         self._require_leader()
         try:
             role = self.manager.tokens.role(request.token)
@@ -562,7 +570,7 @@ class Service:
         reply = message("JoinClusterResponse")(status="success", leader_addr=self.manager.replica.leader_address)
         return t.cast(bytes, reply.SerializeToString())
 
-    async def get_cluster_info(self, _request: t.Any) -> bytes:
+    async def get_cluster_info(self, _request: wire.Message) -> bytes:
         leader = self.manager.replica.leader_address
         servers = self.store.servers
         reply = message("GetClusterInfoResponse")(
@@ -572,7 +580,7 @@ class Service:
             reply.servers.add(id=node_id, address=address, suffrage="Voter")
         return t.cast(bytes, reply.SerializeToString())
 
-    async def request_certificate(self, request: t.Any) -> bytes:
+    async def request_certificate(self, request: wire.RequestCertificateRequest) -> bytes:
         try:
             role = self.manager.tokens.role(request.token)
         except ValueError as error:
@@ -587,7 +595,7 @@ class Service:
 
     # -- ingresses and TLS certificates
 
-    def _by_id_or_name(self, table: Table, request: t.Any, noun: str, no_key_error: str) -> t.Any:
+    def _by_id_or_name(self, table: Table[Stored], request: _IdOrName, noun: str, no_key_error: str) -> Stored:
         if not (request.id or request.name):
             raise Refused(no_key_error)
         record = table.get(request.id) if request.id else table.named(request.name)
@@ -596,11 +604,11 @@ class Service:
             raise Refused(f"{noun} not found: {noun} not found{key_text}")
         return record
 
-    def _check_backends(self, rules: t.Any) -> None:
+    def _check_backends(self, rules: t.Iterable[wire.IngressRule]) -> None:
         if any(not path.HasField("backend") for rule in rules for path in rule.paths):
             self._crash()
 
-    async def create_ingress(self, request: t.Any) -> bytes:
+    async def create_ingress(self, request: wire.CreateIngressRequest) -> bytes:
         self._require_leader_for_ingress()
         if not request.name:
             raise Refused("ingress name is required")
@@ -617,7 +625,7 @@ class Service:
         await self._commit(("put", "ingresses", encoded), "create ingress")
         return wrap_as_field_one(encoded)
 
-    async def update_ingress(self, request: t.Any) -> bytes:
+    async def update_ingress(self, request: wire.UpdateIngressRequest) -> bytes:
         self._require_leader_for_ingress()
         table = self.store.ingresses
         ingress = message("Ingress")()
@@ -637,21 +645,21 @@ class Service:
         await self._commit(("put", "ingresses", encoded), "update ingress")
         return wrap_as_field_one(encoded)
 
-    async def delete_ingress(self, request: t.Any) -> bytes:
+    async def delete_ingress(self, request: wire.DeleteIngressRequest) -> bytes:
         self._require_leader_for_ingress()
         table = self.store.ingresses
         ingress = self._by_id_or_name(table, request, "ingress", "ingress ID or name is required")
         await self._commit(("delete", "ingresses", ingress.id), "delete ingress")
         return _status_response("deleted")
 
-    async def get_ingress(self, request: t.Any) -> bytes:
+    async def get_ingress(self, request: wire.GetIngressRequest) -> bytes:
         table = self.store.ingresses
         return table.encoded(self._by_id_or_name(table, request, "ingress", "ingress ID or name is required"))
 
-    async def list_ingresses(self, _request: t.Any) -> bytes:
+    async def list_ingresses(self, _request: wire.Message) -> bytes:
         return self.store.ingresses.list()
 
-    async def create_tls_certificate(self, request: t.Any) -> bytes:
+    async def create_tls_certificate(self, request: wire.CreateTLSCertificateRequest) -> bytes:
         from cryptography import x509
 
         self._require_leader_for_ingress()
@@ -689,17 +697,17 @@ class Service:
         await self._commit(("put", "certificates", encoded), "create certificate")
         return wrap_as_field_one(encoded)
 
-    async def get_tls_certificate(self, request: t.Any) -> bytes:
+    async def get_tls_certificate(self, request: wire.GetTLSCertificateRequest) -> bytes:
         table = self.store.certificates
         return table.encoded(self._by_id_or_name(table, request, "certificate", "id or name is required"))
 
-    async def list_tls_certificates(self, _request: t.Any) -> bytes:
+    async def list_tls_certificates(self, _request: wire.Message) -> bytes:
         reply = message("ListTLSCertificatesResponse")(certificates=list(self.store.certificates))
         for certificate in reply.certificates:
             certificate.ClearField("key_pem")
         return t.cast(bytes, reply.SerializeToString())
 
-    async def delete_tls_certificate(self, request: t.Any) -> bytes:
+    async def delete_tls_certificate(self, request: wire.DeleteTLSCertificateRequest) -> bytes:
         self._require_leader_for_ingress()
         table = self.store.certificates
         certificate = self._by_id_or_name(table, request, "certificate", "id or name is required")
@@ -707,7 +715,7 @@ class Service:
         return _status_response("deleted")
 
 
-def _echoed_health_check(check: t.Any) -> t.Any:
+def _echoed_health_check(check: wire.HealthCheck) -> wire.HealthCheck:
     """Return a health check as Warren echoes it back: with the requested timings, but a hard-coded path and port."""
     echo = message("HealthCheck")(
         type=check.type,
@@ -730,7 +738,7 @@ class Api(grpc.GenericRpcHandler):
     """Routes one dialect's gRPC methods to their handlers. Other methods get UNIMPLEMENTED with grpc-go's message."""
 
     def __init__(self, service: Service, dialect: Dialect) -> None:
-        self._routes: dict[str, t.Any] = {}
+        self._routes: dict[str, grpc.RpcMethodHandler] = {}
         for name in dialect.methods():
             method = METHODS[name]
             if method.stream:
@@ -743,7 +751,7 @@ class Api(grpc.GenericRpcHandler):
                 handler = grpc.unary_unary_rpc_method_handler(_unary(run, message(method.request), method.write))
             self._routes[dialect.path(name)] = handler
 
-    def service(self, handler_call_details: t.Any) -> t.Any:
+    def service(self, handler_call_details: grpc.HandlerCallDetails) -> grpc.RpcMethodHandler:
         path = handler_call_details.method
         handler = self._routes.get(path)
         if handler is not None:
@@ -753,21 +761,24 @@ class Api(grpc.GenericRpcHandler):
         return grpc.unary_unary_rpc_method_handler(_unimplemented(text))
 
 
-async def _decode(request: bytes, request_type: t.Any, context: t.Any) -> t.Any:
+async def _decode(request: bytes, request_type: type[wire.Message], context: grpc.aio.ServicerContext) -> wire.Message:
     try:
         return request_type.FromString(request)
     except Exception as error:
         await context.abort(grpc.StatusCode.INTERNAL, f"grpc: error unmarshalling request: {error}")
+        raise
 
 
-def _unary(run: t.Any, request_type: t.Any, write: bool) -> t.Any:
-    async def call(request: bytes, context: t.Any) -> bytes:
+def _unary(
+    run: t.Callable[[wire.Message], t.Awaitable[bytes]], request_type: type[wire.Message], write: bool
+) -> _Handler:
+    async def call(request: bytes, context: grpc.aio.ServicerContext) -> bytes:
         decoded = await _decode(request, request_type, context)
         try:
             if write:
                 # Warren's handlers finish a write even if the client cancels, so shield it from cancellation.
-                return t.cast(bytes, await asyncio.shield(asyncio.ensure_future(run(decoded))))
-            return t.cast(bytes, await run(decoded))
+                return await asyncio.shield(asyncio.ensure_future(run(decoded)))
+            return await run(decoded)
         except Refused as error:
             await context.abort(grpc.StatusCode.UNKNOWN, str(error))
         raise AssertionError("abort raises")
@@ -775,16 +786,16 @@ def _unary(run: t.Any, request_type: t.Any, write: bool) -> t.Any:
     return call
 
 
-def _refuse_stream(text: str, request_type: t.Any) -> t.Any:
-    async def call(request: bytes, context: t.Any) -> None:
+def _refuse_stream(text: str, request_type: type[wire.Message]) -> _Handler:
+    async def call(request: bytes, context: grpc.aio.ServicerContext) -> None:
         await _decode(request, request_type, context)
         await context.abort(grpc.StatusCode.UNKNOWN, text)
 
     return call
 
 
-def _unimplemented(text: str) -> t.Any:
-    async def call(_request: bytes, context: t.Any) -> None:
+def _unimplemented(text: str) -> _Handler:
+    async def call(_request: bytes, context: grpc.aio.ServicerContext) -> None:
         await context.abort(grpc.StatusCode.UNIMPLEMENTED, text)
 
     return call

@@ -139,7 +139,7 @@ def _print_tokens(manager: Manager) -> None:
     say(f"\n{RULE}\n")
 
 
-async def _serve_api(manager: Manager, identity: certificates.Identity | None) -> t.Any:
+async def _serve_api(manager: Manager, identity: certificates.Identity | None) -> grpc.aio.Server:
     """Start the gRPC server and return it. Raises OSError if the address is in use."""
     server = grpc.aio.server(
         options=(
@@ -369,7 +369,7 @@ def _raise_open_file_limit() -> None:
         pass  # macOS reports an unlimited hard limit, but refuses to set it
 
 
-def _main(arguments: argparse.Namespace, run: t.Callable[[ManagerOptions], t.Coroutine[t.Any, t.Any, None]]) -> int:
+def _main(arguments: argparse.Namespace, run: t.Callable[[ManagerOptions], t.Coroutine[object, None, None]]) -> int:
     try:
         options = manager_options(arguments)
         if options.leader:

@@ -18,6 +18,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.schema import mess
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
+    from . import wire
+
 MESSAGES = {
     "nodes": "Node",
     "services": "Service",
@@ -39,6 +41,7 @@ LISTS = {
 SECOND = 1_000_000_000  # in nanoseconds
 
 Command = tuple[t.Any, ...]
+Stored = t.TypeVar("Stored", bound="wire.Stored")
 
 
 def varint(number: int) -> bytes:
@@ -57,22 +60,22 @@ def wrap_as_field_one(encoded: bytes) -> bytes:
     return b"\x0a" + varint(len(encoded)) + encoded
 
 
-def set_time(stamp: t.Any, nanoseconds: int) -> None:
+def set_time(stamp: wire.Timestamp, nanoseconds: int) -> None:
     """Set the protobuf Timestamp ``stamp`` to a Unix time in nanoseconds."""
     stamp.seconds, stamp.nanos = divmod(nanoseconds, SECOND)
 
 
-def timestamp_to_ns(stamp: t.Any) -> int:
+def timestamp_to_ns(stamp: wire.Timestamp) -> int:
     """Return the protobuf Timestamp ``stamp`` as a Unix time in nanoseconds."""
     return int(stamp.seconds) * SECOND + int(stamp.nanos)
 
 
-class Table:
+class Table(t.Generic[Stored]):
     """The records of one kind, keyed by id. Like BoltDB, the table lists them in byte order of their ids."""
 
     def __init__(self, kind: str) -> None:
-        self.message = message(MESSAGES[kind])
-        self.records: dict[str, t.Any] = {}
+        self.message: type[Stored] = message(MESSAGES[kind])
+        self.records: dict[str, Stored] = {}
         self._ids: list[str] = []
         self._encoded: dict[str, bytes] = {}
         self._encoded_list: bytes | None = None
@@ -81,19 +84,19 @@ class Table:
     def __len__(self) -> int:
         return len(self.records)
 
-    def __iter__(self) -> Iterator[t.Any]:
+    def __iter__(self) -> Iterator[Stored]:
         return map(self.records.__getitem__, self._ids)
 
-    def get(self, record_id: str) -> t.Any | None:
+    def get(self, record_id: str) -> Stored | None:
         """Return the record with this id, or None."""
         return self.records.get(record_id)
 
-    def named(self, name: str) -> t.Any | None:
+    def named(self, name: str) -> Stored | None:
         """Return the record with this name, or None. Like Warren, pick the highest id if several match."""
         ids = self._by_name.get(name)
         return self.records[max(ids)] if ids else None
 
-    def put(self, record: t.Any) -> None:
+    def put(self, record: Stored) -> None:
         """Insert the record, replacing any record with the same id."""
         self.delete(record.id)
         bisect.insort(self._ids, record.id)
@@ -114,12 +117,12 @@ class Table:
                 del self._by_name[name]
         self.invalidate(record)
 
-    def invalidate(self, record: t.Any) -> None:
+    def invalidate(self, record: Stored) -> None:
         """Invalidate the cached encodings that contain ``record``."""
         self._encoded.pop(record.id, None)
         self._encoded_list = None
 
-    def encoded(self, record: t.Any) -> bytes:
+    def encoded(self, record: Stored) -> bytes:
         """Return the record encoded as protobuf field 1, ready to be included in a response. The result is cached."""
         cached = self._encoded.get(record.id)
         if cached is None:
@@ -132,7 +135,7 @@ class Table:
             self._encoded_list = self._join_ids(self._ids)
         return self._encoded_list
 
-    def join(self, records: Iterable[t.Any]) -> bytes:
+    def join(self, records: Iterable[Stored]) -> bytes:
         """Return ``records`` as an encoded list response."""
         return b"".join(map(self.encoded, records))
 
@@ -142,7 +145,7 @@ class Table:
         return b"".join([cached(record_id) or self.encoded(self.records[record_id]) for record_id in ids])
 
 
-class Containers(Table):
+class Containers(Table["wire.Container"]):
     """The container table, indexed by node and by service so that a worker's poll needs no full scan."""
 
     def __init__(self) -> None:
@@ -151,7 +154,7 @@ class Containers(Table):
         self._ids_by_service: dict[str, set[str]] = {}
         self._node_lists: dict[str, bytes] = {}
 
-    def put(self, record: t.Any) -> None:
+    def put(self, record: wire.Container) -> None:
         super().put(record)
         self._ids_by_node.setdefault(record.node_id, set()).add(record.id)
         self._ids_by_service.setdefault(record.service_id, set()).add(record.id)
@@ -165,15 +168,15 @@ class Containers(Table):
                     del index[key]
         super().delete(record_id)
 
-    def invalidate(self, record: t.Any) -> None:
+    def invalidate(self, record: wire.Container) -> None:
         super().invalidate(record)
         self._node_lists.pop(record.node_id, None)
 
-    def of_service(self, service_id: str) -> list[t.Any]:
+    def of_service(self, service_id: str) -> list[wire.Container]:
         """Return a service's container records, sorted by id."""
         return [self.records[record_id] for record_id in sorted(self._ids_by_service.get(service_id, ()))]
 
-    def of_node(self, node_id: str) -> list[t.Any]:
+    def of_node(self, node_id: str) -> list[wire.Container]:
         """Return a node's container records, sorted by id."""
         return [self.records[record_id] for record_id in sorted(self._ids_by_node.get(node_id, ()))]
 
@@ -198,19 +201,19 @@ class Store:
 
     def clear(self) -> None:
         """Reset the store to empty."""
-        self.nodes = Table("nodes")
-        self.services = Table("services")
+        self.nodes: Table[wire.Node] = Table("nodes")
+        self.services: Table[wire.Service] = Table("services")
         self.containers = Containers()
-        self.secrets = Table("secrets")
-        self.volumes = Table("volumes")
-        self.ingresses = Table("ingresses")
-        self.certificates = Table("certificates")
+        self.secrets: Table[wire.Secret] = Table("secrets")
+        self.volumes: Table[wire.Volume] = Table("volumes")
+        self.ingresses: Table[wire.Ingress] = Table("ingresses")
+        self.certificates: Table[wire.TLSCertificate] = Table("certificates")
         self.servers: dict[str, str] = {}
         self.unhealthy: dict[str, str] = {}  # the failed health check's message, by container id
 
-    def table(self, kind: str) -> Table:
+    def table(self, kind: str) -> Table[wire.Stored]:
         """Return the table that holds the records of the given kind."""
-        return t.cast(Table, getattr(self, kind))
+        return getattr(self, kind)
 
     def apply(self, command: Command) -> None:
         """Execute a command ``(name, *arguments)`` by calling the method ``_<name>``."""

@@ -12,6 +12,7 @@ import tarfile
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.profiles import Capture
 from ansible_collections.warren.load.plugins.plugin_utils.profiles import captured, sites
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.pprof.profile import (
     Frame,
@@ -214,7 +215,7 @@ def test_the_user_s_profile_stands_in_for_one_that_it_prevented(tmp_path, began,
     (tmp_path / "cpu.pb.gz").write_bytes(
         gzip.compress(gzip.decompress(made.encoded(cpu({LIST: 150}))) + made.field(10, 2 * 10**9))
     )
-    own = {"process": "manager-1", "profile": "cpu", "file": "cpu.pb.gz", "began": began, "seconds": 30.0}
+    own = Capture(process="manager-1", profile="cpu", file="cpu.pb.gz", began=began, seconds=30.0)
     found, errors = captured.with_shared_profiles(rows, [own], tmp_path)
     expected = [("api.(*Server).List", ["calls"])] if named else []
     assert [(site["function"], site["families"]) for site in found] == expected

@@ -14,6 +14,12 @@ from pathlib import Path
 import jsonschema
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.profiles import (
+    Capture,
+    ProfileFinding,
+    Profiles,
+)
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.plugin_utils.profiles import (
     analysis,
     earlier_captures,
@@ -37,7 +43,7 @@ MANAGER = "github.com/cuemby/warren/pkg/manager.(*Manager).ListTasksByService"
 
 
 def row(moment, profile, process="manager-1", kind="manager", **more):
-    return {
+    fields = {
         "process": process,
         "kind": kind,
         "moment": moment,
@@ -56,6 +62,7 @@ def row(moment, profile, process="manager-1", kind="manager", **more):
         "file": f"{process}-{moment}-{profile}.pb.gz",
         **more,
     }
+    return load(Capture, fields)
 
 
 def packed(tmp_path, rows, contents):
@@ -78,7 +85,7 @@ def unpacked(tmp_path, rows, contents=None):
     folder.mkdir(exist_ok=True)
     contents = contents or [recorded(capture["profile"]) for capture in rows]
     kept, notes = unpacking.unpack(packed(tmp_path, rows, contents), folder, rows)
-    return folder, [{"host": "node-1", **capture} for capture in kept], notes
+    return folder, [load(Capture, {"host": "node-1", **capture}) for capture in kept], notes
 
 
 def test_files_stay_as_they_were_served_for_their_owner_alone(tmp_path):
@@ -347,7 +354,7 @@ def test_what_is_not_the_same_process_is_not_compared(tmp_path, more):
     (tmp_path / "old").mkdir()
     old = earlier(tmp_path / "old", **{name: value for name, value in more.items() if name != "host"})
     _folder, kept, _notes = unpacked(tmp_path, [row("now", "heap")])
-    rows = [{**capture, "host": more.get("host", capture["host"])} for capture in kept]
+    rows = [capture | Capture(host=more.get("host", capture.host)) for capture in kept]
     assert earlier_captures.find_earlier_capture([old], rows) is None
 
 
@@ -499,8 +506,9 @@ def test_a_capture_without_metrics_has_no_known_load():
 
 def test_findings_with_the_same_reason_share_it():
     findings = [
-        {"sentence": sentence, "because": because} for sentence, because in (("A.", "X."), ("B.", "X."), ("C.", "Y."))
+        ProfileFinding(sentence=sentence, because=because)
+        for sentence, because in (("A.", "X."), ("B.", "X."), ("C.", "Y."))
     ]
-    index = {"captures": [], "findings": findings, "unavailable": []}
+    index = Profiles(findings=findings)
     lines = render(profiles.table(index, "profiles", "Compared with Monday.")).splitlines()
     assert [line for line in lines if line] == ["Compared with Monday.", "- A.", "- B.", "  X.", "- C.", "  Y."]
