@@ -438,7 +438,7 @@ def test_what_grew_while_a_load_was_held_is_told_by_the_hour(tmp_path, services)
     assert (rate["unit"], rate["n"]) == ("KB/h", 4)
     assert rate["low"] < rate["value"] < rate["high"]
     # Half an hour lies between the first and the last.
-    pair = [{**kept[1], "moment": "baseline"}, {**kept[-1], "moment": "after"}]
+    pair = [kept[1] | Capture(moment="baseline"), kept[-1] | Capture(moment="after")]
     (whole,) = analysis.study(pair, folder, services=1).growth
     assert rate["value"] == pytest.approx(2 * whole["per_service"]["value"], rel=1e-4)
 
