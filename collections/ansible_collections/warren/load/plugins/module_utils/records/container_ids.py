@@ -6,10 +6,13 @@
 
 from __future__ import annotations
 
+import dataclasses
+import math
 import os
 import time
 import typing as t
 
+from . import events as ev
 from . import journal
 from .run_names import is_run_id, run_id_of_failing
 
@@ -18,8 +21,6 @@ if t.TYPE_CHECKING:
 
     from .journal import Journal
     from .messages import ContainerRecord
-
-    _Event = dict[str, t.Any]  # a line of the journal, as JSON gives it
 
 EVENT = "containers"
 RECORDS = "records"  # the journal event for changes in container records, written by record_watch.py
@@ -42,7 +43,7 @@ class ServiceRow(t.TypedDict, total=False):
     running: list[tuple[float, int]]
     probe: bool
     failing: bool
-    rollouts: list[list[t.Any]]
+    rollouts: list[tuple[float, float | None, int]]
     retired: list[str]
 
 
@@ -62,9 +63,8 @@ class ContainerRecorder:
     def __init__(self, reporter: Journaling, into: journal.Journal | None = None) -> None:
         self._phase = reporter.phase
         self._journal = into or reporter.journal
-        self._known_ids = {
-            container_id for row in service_histories(journal.read(self._journal.path)) for container_id in row["ids"]
-        }
+        polls = (event for event in journal.read(self._journal.path) if isinstance(event, ev.ContainersSeen))
+        self._known_ids = {container_id for poll in polls for ids in poll.of.values() for container_id in ids}
 
     def take(self, records: Iterable[ContainerRecord], at: float | None = None) -> None:
         """Write the ids of newly seen containers to the journal. ``at`` is the Unix time of the poll (default: now)."""
@@ -77,10 +77,10 @@ class ContainerRecorder:
                 ids_by_node.setdefault(record.node_id, []).append(record.id)
         if ids_by_service:
             polled_at = round(time.time(), 3) if at is None else at
-            self._journal.write(self._phase, {"event": EVENT, "of": ids_by_service, "on": ids_by_node, "at": polled_at})
+            self._journal.write(self._phase, ev.ContainersSeen(of=ids_by_service, on=ids_by_node, at=polled_at))
 
 
-def service_histories(events: Iterable[dict[str, t.Any]]) -> list[ServiceRow]:
+def service_histories(events: Iterable[ev.Event]) -> list[ServiceRow]:
     """Return the history of each service that had containers, built from a run's journal events.
 
     Each row has the service's ``id``, its ``replicas`` and its container ``ids``. ``sent`` is when the create request
@@ -88,92 +88,109 @@ def service_histories(events: Iterable[dict[str, t.Any]]) -> list[ServiceRow]:
     the number of running containers. ``probe`` is true for a probe service, and ``failing`` for a service that is
     expected to fail.
 
-    For a resized or updated service, ``rollouts`` lists [start time, convergence time, replicas] for each rollout, and
+    For a resized or updated service, ``rollouts`` lists (start time, convergence time, replicas) for each rollout, and
     ``retired`` lists any containers that the rollouts stopped. Times are Unix times, or None if unknown.
     """
-    histories = _Histories()
+    logs = ServiceLogs()
     for event in events:
-        histories.apply(event)
-    # Remove duplicate ids: two concurrent phases may both have journaled the same container.
-    return [{**row, "ids": list(dict.fromkeys(row["ids"]))} for row in histories.rows.values() if row["ids"]]
+        logs.apply(event)
+    return [_row(log) for log in logs.by_id.values() if log.ids]
 
 
-class _Histories:
-    """Builds a row for each service from journal events."""
+def _row(log: ServiceLog) -> ServiceRow:
+    row = ServiceRow(
+        id=log.id,
+        sent=log.create.t if log.create else None,
+        replicas=log.create.replicas if log.create else None,
+        deleted=_if_come(log.deleted),
+        ids=list(dict.fromkeys(log.ids)),  # two concurrent phases may both have journaled the same container
+        running=log.running,
+    )
+    if log.probe:
+        row["probe"] = True
+    if log.create and run_id_of_failing(log.create.service):
+        row["failing"] = True
+    if log.rollouts:
+        row["rollouts"] = [(began, _if_come(converged), replicas) for began, converged, replicas in log.rollouts]
+    if log.retired:
+        row["retired"] = log.retired
+    return row
+
+
+def _if_come(moment: float) -> float | None:
+    return None if moment == math.inf else moment
+
+
+class Rollout(t.NamedTuple):
+    began: float
+    converged: float
+    replicas: int
+
+
+@dataclasses.dataclass
+class ServiceLog:
+    """What the journal says about one service. A Unix time is infinite if it has not come."""
+
+    id: str
+    create: ev.CreateSent | None = None
+    probe: bool = False
+    deleted: float = math.inf  # when the first delete was sent
+    rollouts: list[Rollout] = dataclasses.field(default_factory=list)
+    ids: list[str] = dataclasses.field(default_factory=list)  # of its containers
+    retired: list[str] = dataclasses.field(default_factory=list)  # those that a rollout stopped
+    running: list[tuple[float, int]] = dataclasses.field(default_factory=list)  # each change in their number
+
+
+class ServiceLogs:
+    """Sorts a journal's events by service."""
 
     def __init__(self) -> None:
-        self.rows: dict[str, ServiceRow] = {}  # by service id
-        self._creates: dict[str, ServiceRow] = {}  # the services whose create was sent, by name
+        self.by_id: dict[str, ServiceLog] = {}
+        self.creates: dict[str, ev.CreateSent] = {}  # the last one of each name
 
-    def apply(self, event: _Event) -> None:
-        kind = event.get("event")
-        name = str(event.get("service", ""))
-        if kind == "create" and name:
-            self._apply_create(name, event)
-        elif event.get("id") and name in self._creates:
-            self._row(event["id"]).update(self._creates[name])
-        elif kind == "probed" and event.get("id"):
-            self._row(event["id"])["probe"] = True
-        elif kind == "delete":
-            self._apply_delete(event)
-        elif kind == EVENT:
-            self._apply_containers(event)
-        elif kind == "rollout":
-            self._start_rollouts(event)
-        elif kind == "rolled-out":
-            self._finish_rollouts(event)
-        elif kind == "retired":
-            self._apply_retired(event)
-        elif kind == RECORDS:
-            self._apply_running_counts(event)
+    def apply(self, event: ev.Event) -> None:
+        if isinstance(event, ev.CreateSent):
+            self.creates[event.service] = event
+        elif isinstance(event, ev.CreateOutcome) and event.id:
+            log = self._log(event.id)
+            log.create, log.probe = self.creates.get(event.service), isinstance(event, ev.Probed)
+        elif isinstance(event, ev.DeleteSent):
+            for log in map(self._log, event.ids):
+                log.deleted = min(log.deleted, event.t)
+        elif isinstance(event, ev.ContainersSeen):
+            for service_id, ids in event.of.items():
+                self._log(service_id).ids += ids
+        elif isinstance(event, ev.RecordsChanged):
+            for service_id, count in event.of.items():
+                self._log(service_id).running.append((event.at, count))
+        else:
+            self._apply_rollout(event)
 
-    def _apply_create(self, name: str, event: _Event) -> None:
-        self._creates.setdefault(name, {"sent": event.get("t"), "replicas": event.get("replicas")})
-        if run_id_of_failing(name):
-            self._creates[name]["failing"] = True
+    def _apply_rollout(self, event: ev.Event) -> None:
+        if isinstance(event, ev.RolloutBegins):
+            for service_id, replicas in event.replicas.items():
+                self._log(service_id).rollouts.append(Rollout(event.t, math.inf, replicas))
+        elif isinstance(event, ev.RolledOut):
+            for log in map(self._log, event.converged):
+                log.rollouts[-1:] = [rollout._replace(converged=event.t) for rollout in log.rollouts[-1:]]
+        elif isinstance(event, ev.ContainersRetired):
+            for service_id, ids in event.of.items():
+                self._log(service_id).retired += ids
 
-    def _apply_delete(self, event: _Event) -> None:
-        for service_id in event.get("ids") or []:
-            row = self._row(service_id)
-            row["deleted"] = row["deleted"] or event.get("t")
-
-    def _apply_containers(self, event: _Event) -> None:
-        for service_id, ids in (event.get("of") or {}).items():
-            self._row(service_id)["ids"] += [str(container_id) for container_id in ids]
-
-    def _start_rollouts(self, event: _Event) -> None:
-        for service_id, replicas in event["replicas"].items():
-            self._row(service_id).setdefault("rollouts", []).append([event.get("t"), None, replicas])
-
-    def _finish_rollouts(self, event: _Event) -> None:
-        for service_id in event["converged"]:
-            if rollouts := self._row(service_id).get("rollouts"):
-                rollouts[-1][1] = event.get("t")
-
-    def _apply_retired(self, event: _Event) -> None:
-        for service_id, ids in event["of"].items():
-            self._row(service_id).setdefault("retired", []).extend(ids)
-
-    def _apply_running_counts(self, event: _Event) -> None:
-        for service_id, count in (event.get("of") or {}).items():
-            self._row(service_id)["running"].append((event["at"], count))
-
-    def _row(self, service_id: object) -> ServiceRow:
-        """Return a service's row, and add it if it is new."""
-        key = str(service_id)
-        if key not in self.rows:
-            self.rows[key] = {"id": key, "sent": None, "replicas": None, "deleted": None, "ids": [], "running": []}
-        return self.rows[key]
+    def _log(self, service_id: str) -> ServiceLog:
+        if service_id not in self.by_id:
+            self.by_id[service_id] = ServiceLog(service_id)
+        return self.by_id[service_id]
 
 
-def nodes_of(events: Iterable[dict[str, t.Any]]) -> dict[str, str]:
+def nodes_of(events: Iterable[ev.Event]) -> dict[str, str]:
     """Return the node on which each container was last seen, by container id."""
     nodes: dict[str, str] = {}
     for event in events:
-        if event.get("event") == EVENT:
-            nodes |= {container_id: node for node, ids in (event.get("on") or {}).items() for container_id in ids}
-        elif event.get("event") == MOVED:
-            nodes |= event.get("to") or {}
+        if isinstance(event, ev.ContainersSeen):
+            nodes |= event.nodes
+        elif isinstance(event, ev.ContainersMoved):
+            nodes |= event.to
     return nodes
 
 

@@ -12,12 +12,12 @@ import time
 import typing as t
 from pathlib import Path
 
-from ..text.secret_values import REMOVED
+from .events import BY_TAG, CREATING_PHASES, Begins, Event, LoadBegins
+from .journal_migration import Line, migrate
+from .shapes import Damaged, load
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-Event = dict[str, t.Any]
+    from collections.abc import Callable, Iterable, Iterator
 
 BEGINS, ENDED = "phase-begins", "phase-ended"  # the journal events that mark the start and end of a phase
 # When a fault affects a node, a marker file named "hit-<node>" is created next to the journal.
@@ -47,10 +47,10 @@ class Journal:
         except OSError as error:
             self._record_error(error, 0)
 
-    def write(self, phase: str, *events: dict[str, t.Any]) -> None:
+    def write(self, phase: str, *events: Line) -> None:
         """Append a batch of events, adding ``t`` (Unix time in seconds) and ``phase`` to each."""
-        now = round(time.time(), 6)
-        lines = "".join(json.dumps({"t": now, "phase": phase, **event}, default=str) + "\n" for event in events)
+        now = time.time()
+        lines = "".join(line_of(event, phase, now) for event in events)
         if self._file is None:
             self.lost += len(events)
             return
@@ -82,15 +82,43 @@ class Journal:
         self._file = None
 
 
-def read(path: str | os.PathLike[str], unreadable: t.Callable[[str], None] | None = None) -> Iterator[Event]:
-    """Yield a journal's events in order, and in today's shape. A missing file yields nothing.
+def line_of(event: Line, phase: str, now: float) -> str:
+    """Return an event as a line of the journal."""
+    tag = event.TAG if isinstance(event, Event) else None
+    return json.dumps({"t": round(now, 6), "phase": phase, "event": tag, **event}, default=str) + "\n"
 
-    Corrupt lines are skipped and passed to the ``unreadable`` callback, if given.
+
+def read(path: str | os.PathLike[str], damaged: Callable[[str], None] | None = None) -> Iterator[Event]:
+    """Yield a journal's intact events in order, and in today's shape. A missing file yields nothing.
+
+    The text of any other line is passed to ``damaged``, and counts as missing evidence. Code that replays the events
+    therefore catches no exceptions, so a bug in it cannot silently drop evidence.
     """
-    return migrate(_parse(Path(path), unreadable))
+    return intact(migrate(_parse(Path(path), damaged)), damaged)
 
 
-def _parse(path: Path, unreadable: t.Callable[[str], None] | None) -> Iterator[Event]:
+def intact(lines: Iterable[Line], damaged: Callable[[str], None] | None = None) -> Iterator[Event]:
+    """Yield the lines that have the fields of their event, and pass the text of each other one to ``damaged``."""
+    for line in lines:
+        if (event := _event_of(line)) is not None:
+            yield event
+        elif damaged is not None:
+            damaged(json.dumps(line))
+
+
+def _event_of(line: Line) -> Event | None:
+    tag = line.get("event")
+    if not isinstance(tag, str):
+        return None
+    is_load = tag == Begins.TAG and line.get("phase") in CREATING_PHASES
+    try:
+        event = load(LoadBegins if is_load else BY_TAG.get(tag, Event), line)
+    except Damaged:
+        return None
+    return event if event.is_sound() else None
+
+
+def _parse(path: Path, unreadable: Callable[[str], None] | None) -> Iterator[Line]:
     if not path.exists():
         return
     decode = json.JSONDecoder(parse_int=_parse_int).decode
@@ -111,77 +139,3 @@ def _parse_int(digits: str) -> int:
     number = int(digits)
     float(number)
     return number
-
-
-def migrate(events: Iterable[Event]) -> Iterator[Event]:
-    """Yield a journal's events in today's shape. A damaged event stays damaged, for checks/events.py to count.
-
-    A journal has no version, and a resumed run's may be from two releases, so each rule tests an event's keys.
-    """
-    rounds = 0
-    unanswered: set[str] = set()
-    for event in events:
-        kind = event.get("event")
-        if kind in (BEGINS, ENDED):
-            rounds += (kind, event.get("phase")) == (BEGINS, "create")
-            yield _without_command_words(_with_step(event, rounds))
-        elif kind == "canary":
-            yield from _canary_write(event, unanswered)
-        elif kind == "rollout" and not event.get("writes_follow"):
-            yield event | {"writes_follow": True}
-            yield from _rollout_writes(event)
-        elif kind == "wrong-reply":
-            yield _without_foreign_fields(event)
-        else:
-            yield event
-
-
-def _with_step(event: Event, rounds: int) -> Event:
-    """Release 0.1 named only phases. Each create began a new round of them."""
-    if "step" in event or "phase" not in event:
-        return event
-    is_repeated = rounds > 1 and event["phase"] != "cleanup"
-    return event | {"step": f"{event['phase']}-{rounds}" if is_repeated else event["phase"]}
-
-
-def _without_command_words(event: Event) -> Event:
-    """Up to release 0.10, the options had the words of each service's command."""
-    options = event.get("options")
-    if not (isinstance(options, dict) and isinstance(options.get("kinds"), list)):
-        return event
-    kinds = [
-        kind | {"command": [REMOVED] * len(kind["command"])}
-        if isinstance(kind, dict) and isinstance(kind.get("command"), list)
-        else kind
-        for kind in options["kinds"]
-    ]
-    return event | {"options": options | {"kinds": kinds}}
-
-
-def _canary_write(event: Event, unanswered: set[str]) -> Iterator[Event]:
-    """Up to release 0.8, a canary's write was journaled as ambiguous before it was sent, and again with its outcome."""
-    key = f"{event.get('kind')} {event.get('name')}"
-    common = {"t": event.get("time"), "key": key, "phase": event.get("phase"), "id": event.get("id")}
-    if key not in unanswered:
-        request = {name: event.get(name) for name in ("step", "kind", "name", "manager")}
-        yield {**common, "event": "write", **request, "fields": {}}
-        if event.get("outcome") == "ambiguous":
-            unanswered.add(key)
-            return
-    unanswered.discard(key)
-    yield {**common, "event": "answer", "outcome": event.get("outcome")}
-
-
-def _rollout_writes(event: Event) -> Iterator[Event]:
-    """Up to release 0.8, a rollout's writes had no events, so their values and outcomes are unknown."""
-    common = {"t": event.get("t"), "phase": event.get("phase"), "event": "write", "kind": "update"}
-    unknown = dict.fromkeys(("key", "step", "name", "manager"), "")
-    for service_id in event["replicas"] if isinstance(event.get("replicas"), dict) else ():
-        yield {**common, **unknown, "id": service_id, "fields": dict.fromkeys(("replicas", "image", "env"))}
-
-
-def _without_foreign_fields(event: Event) -> Event:
-    """Up to release 0.9, a wrong name was followed by the fields of the service that has this name."""
-    differences = event.get("differences")
-    first = differences[0] if isinstance(differences, list) and differences else None
-    return event | {"differences": [first]} if isinstance(first, list) and first[:1] == ["name"] else event

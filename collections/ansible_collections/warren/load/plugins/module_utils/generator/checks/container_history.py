@@ -24,36 +24,32 @@ import math
 import typing as t
 from collections import defaultdict
 
-from ...records.container_ids import EVENT as CAME
-from ...records.container_ids import MOVED, RECORDS
+from ...records import events as ev
+from ...records.container_ids import ServiceLog, ServiceLogs
 from ...records.run_names import run_id_of_failing
 from ..workload import GLOBAL
-from .events import BACK, EDITED, EXCUSED, HIT, KILLED, LOST, UNDELETED, intact
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
-
-    _Event = Mapping[str, t.Any]  # a line of the journal, as JSON gives it
 
 Period = tuple[float, float]
 """A start and an end in Unix time. The end is infinite if it has not come."""
 
 
-@dataclasses.dataclass
-class ServiceHistory:
-    """The history of a service. Times are Unix times."""
+@dataclasses.dataclass(kw_only=True)
+class ServiceHistory(ServiceLog):
+    """The history of a service of the load. Times are Unix times."""
 
-    id: str
     name: str
     replicas: int  # the number of containers at the service's creation
     is_global: bool
     failing: bool
-    scaled_to: int | None = None
-    deleted: float = math.inf
     edited: float = math.inf  # when the first user's task that changed it began
-    rollouts: list[Period] = dataclasses.field(default_factory=list)
     containers: list[ContainerHistory] = dataclasses.field(default_factory=list)
-    running: list[tuple[float, int]] = dataclasses.field(default_factory=list)
+
+    @property
+    def scaled_to(self) -> int | None:
+        return self.rollouts[-1].replicas if self.rollouts else None
 
 
 @dataclasses.dataclass
@@ -75,19 +71,21 @@ class RunHistory:
     ``nodes`` are the nodes that are still registered, or None if that is unknown.
     """
 
-    def __init__(self, events: Iterable[Mapping[str, t.Any]], nodes: Collection[str] | None = None) -> None:
+    def __init__(self, events: Iterable[ev.Event], nodes: Collection[str] | None = None) -> None:
         self.services: dict[str, ServiceHistory] = {}
         self.containers: dict[str, ContainerHistory] = {}
-        self.writes: dict[str, dict[str, str]] = {LOST: {}, UNDELETED: {}}  # lost creates and deletes: id to name
+        self.lost: dict[str, str] = {}  # the names of the services whose create was lost, by id
+        self.undeleted: dict[str, str] = {}  # likewise for deletes
         self.killed: dict[str, Period] = {}  # by container id, until its service had all replicas again
         self._nodes = nodes
-        self._creates: dict[str, Mapping[str, t.Any]] = {}
-        self._retired: set[str] = set()
+        self._logs = ServiceLogs()
         self._hits: dict[str, list[tuple[Period, float]]] = defaultdict(list)  # with the time when the node was back
         self._overloads: list[Period] = []
         self._silences: dict[str, list[Period]] = defaultdict(list)
-        for event in intact(events):
+        for event in events:
+            self._logs.apply(event)
             self._apply(event)
+        self._retired = {container_id for log in self._logs.by_id.values() for container_id in log.retired}
 
     def fault_period(self, container: ContainerHistory) -> Period | None:
         """Return the period in which the container may end because the run hit it or its node, if there is one."""
@@ -124,7 +122,7 @@ class RunHistory:
         explanation only if it never finished, because Warren may then keep stopping containers after the run's last
         poll.
         """
-        rollouts = [period for period in service.rollouts if not stop or period[1] == math.inf]
+        rollouts = [(began, end) for began, end, _replicas in service.rollouts if not stop or end == math.inf]
         periods = (*rollouts, *self._overloads)
         deleted_or_edited = moment >= min(service.deleted, service.edited)
         return deleted_or_edited or any(since <= moment <= until for since, until in periods)
@@ -147,78 +145,67 @@ class RunHistory:
                 periods[container.id] = period[0], None if for_good else period[1]
         return periods
 
-    def _apply(self, event: _Event) -> None:
-        kind = event["event"]
-        if kind == "create":
-            self._creates[event["service"]] = event
-        elif kind in ("created", "found"):
-            self._add_service(event)
-        elif kind in self.writes:
-            self.writes[kind].update(event["services"])
-        elif kind == "delete":
-            self._apply_delete(event)
-        elif kind == EDITED:
-            self._apply_edit(event)
-        elif kind == HIT:
-            self._hits[event["node"]].append((_period(event), _end_time(event.get("back"))))
-        elif kind == KILLED:
-            self.killed |= dict.fromkeys(event["ids"], _period(event))
-        elif kind == BACK:
-            self._apply_silences(event)
-        elif kind == EXCUSED and event.get("phase") == "capacity":
-            self._apply_overload(event)
-        elif kind == MOVED:
-            self._apply_moves(event["to"], float(event["at"]))
-        elif kind in (CAME, RECORDS):
-            self._apply_poll(event)
-        else:
-            self._apply_rollout(event)
+    def _apply(self, event: ev.Event) -> None:
+        match event:
+            case ev.Created():
+                self._add_service(event)
+            case ev.ContainersSeen():
+                self._add_containers(event)
+            case ev.RecordsChanged():
+                self._apply_ends(event)
+            case ev.ContainersMoved():
+                self._apply_moves(event.to, event.at)
+            case ev.LostCreates():
+                self.lost |= event.services
+            case ev.LostDeletes():
+                self.undeleted |= event.services
+            case _:
+                self._apply_excuse(event)
 
-    def _add_service(self, event: _Event) -> None:
-        name = event["service"]
-        create = self._creates.get(name)
-        if create is None:
-            return
-        self.services[event["id"]] = ServiceHistory(
-            event["id"], name, int(create["replicas"]), create.get("mode") == GLOBAL, bool(run_id_of_failing(name))
-        )
+    def _apply_excuse(self, event: ev.Event) -> None:
+        match event:
+            case ev.Edited():
+                for service in filter(None, map(self.services.get, event.ids)):
+                    service.edited = min(service.edited, event.since)
+            case ev.WorkerHit():
+                self._hits[event.node].append((_period(event.since, event.until), event.back or math.inf))
+            case ev.Killed():
+                self.killed |= dict.fromkeys(event.ids, _period(event.since, event.until))
+            case ev.WorkersBack():
+                for node, back_at in event.at.items():
+                    self._silences[node].append(_period(event.since, back_at))
+            case ev.Excused(phase="capacity"):
+                self._apply_overload(event)
 
-    def _apply_delete(self, event: _Event) -> None:
-        deleted_at = float(event["t"])
-        for service in filter(None, map(self.services.get, event["ids"])):
-            service.deleted = min(service.deleted, deleted_at)
+    def _add_service(self, event: ev.Created) -> None:
+        if create := self._logs.creates.get(event.service):
+            self.services[event.id] = self._logs.by_id[event.id] = ServiceHistory(
+                event.id,
+                create,
+                name=create.service,
+                replicas=create.replicas,
+                is_global=create.mode == GLOBAL,
+                failing=bool(run_id_of_failing(create.service)),
+            )
 
-    def _apply_edit(self, event: _Event) -> None:
-        for service in filter(None, map(self.services.get, event["ids"])):
-            service.edited = min(service.edited, float(event["since"]))
-
-    def _apply_silences(self, event: _Event) -> None:
-        for node, back_at in event["at"].items():
-            self._silences[node].append((float(event["since"]), _end_time(back_at)))
-
-    def _apply_overload(self, event: _Event) -> None:
+    def _apply_overload(self, event: ev.Excused) -> None:
         """Add a period of overload. If the last one has not ended, the new one replaces it and keeps its start."""
         open_ended = self._overloads and self._overloads[-1][1] == math.inf
-        since = self._overloads.pop()[0] if open_ended else float(event["since"])
-        self._overloads.append((since, _end_time(event.get("until"))))
+        since = self._overloads.pop()[0] if open_ended else event.since
+        self._overloads.append(_period(since, event.until))
 
-    def _apply_poll(self, event: Mapping[str, t.Any]) -> None:
-        polled_at = float(event["at"])
-        node_of = {container_id: node for node, ids in (event.get("on") or {}).items() for container_id in ids}
-        if event["event"] == RECORDS:
-            for service_id, running_count in event["of"].items():
-                if service := self.services.get(service_id):
-                    service.running.append((polled_at, int(running_count)))
-        else:
-            for service_id, container_ids in event["of"].items():
-                if (service := self.services.get(service_id)) is None:
-                    continue
-                for container_id in container_ids:
-                    if container_id not in self.containers:
-                        node = node_of.get(container_id, "")
-                        self.containers[container_id] = ContainerHistory(container_id, service, node, polled_at)
-                        service.containers.append(self.containers[container_id])
-        for container in filter(None, map(self.containers.get, event.get("ended") or ())):
+    def _add_containers(self, poll: ev.ContainersSeen) -> None:
+        nodes, polled_at = poll.nodes, poll.at
+        for service in filter(None, map(self.services.get, poll.of)):
+            for container_id in poll.of[service.id]:
+                if container_id not in self.containers:
+                    node = nodes.get(container_id, "")
+                    self.containers[container_id] = ContainerHistory(container_id, service, node, polled_at)
+                    service.containers.append(self.containers[container_id])
+
+    def _apply_ends(self, poll: ev.RecordsChanged) -> None:
+        polled_at = poll.at
+        for container in filter(None, map(self.containers.get, poll.ended)):
             container.ended = polled_at if container.ended is None else min(polled_at, container.ended)
             container.last_ended = max(polled_at, container.last_ended or polled_at)
 
@@ -232,23 +219,6 @@ class RunHistory:
             self.containers[old.id] = ContainerHistory(old.id, old.service, new_nodes[old.id], moved_at)
             old.service.containers.append(self.containers[old.id])
 
-    def _apply_rollout(self, event: Mapping[str, t.Any]) -> None:
-        kind, event_time = event["event"], float(event["t"])
-        if kind == "rollout":
-            for service_id in event["replicas"].keys() & self.services.keys():
-                self.services[service_id].scaled_to = int(event["replicas"][service_id])
-                self.services[service_id].rollouts.append((event_time, math.inf))
-        elif kind == "rolled-out":
-            for service in filter(None, map(self.services.get, event["converged"])):
-                service.rollouts[-1:] = [(since, event_time) for since, _until in service.rollouts[-1:]]
-        elif kind == "retired":
-            self._retired.update(container for ids in event["of"].values() for container in ids)
 
-
-def _period(event: _Event) -> Period:
-    return float(event["since"]), _end_time(event.get("until"))
-
-
-def _end_time(moment: float | None) -> float:
-    """Return the end of a period, which is infinite if the event gives none."""
-    return float(moment or math.inf)
+def _period(since: float, until: float | None) -> Period:
+    return since, until or math.inf

@@ -11,26 +11,22 @@ from __future__ import annotations
 import math
 import typing as t
 
+from ...records import events as ev
 from ...records import journal
-from ...records.journal import BEGINS, ENDED
 from ...records.run_names import index_of
-from ..workload import GLOBAL, Kind, Workload, workload
-from .events import ANSWER, CREATING_PHASES, EDITED, LOST, UNDELETED, WRITE, intact
+from ..workload import GLOBAL, REPLICATED, Kind, Workload
 from .writes import ACKNOWLEDGED, AMBIGUOUS, CREATE, DELETE, REFUSED, UPDATE, Write, WrittenService
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
+    from collections.abc import Callable, Iterable
     from pathlib import Path
 
     from .fields import Fields
-
-    Event = Mapping[str, t.Any]
 
 USER_TASKS_PHASE = "tasks"  # the phase name that the journal records for a step that runs the user's own Ansible tasks
 FAULT_PHASES = ("fault_target", "recovery")
 MAX_DISORDER = 1.0  # if an event is this many seconds older than the one before it, the clock was set back
 _ANY_EDIT: Fields = dict.fromkeys(("replicas", "image", "env"))
-_OUTCOMES = {"created": ACKNOWLEDGED, "found": ACKNOWLEDGED, "failed": REFUSED, "ambiguous": AMBIGUOUS}
 
 
 class Ledger:
@@ -40,7 +36,7 @@ class Ledger:
     Otherwise one lost write would also count as a series of wrong replies.
     """
 
-    def __init__(self, events: Iterable[Event] = ()) -> None:
+    def __init__(self, events: Iterable[ev.Event] = ()) -> None:
         self.by_name: dict[str, WrittenService] = {}
         self.by_id: dict[str, WrittenService] = {}
         self.services: dict[str, WrittenService] = {}
@@ -49,7 +45,7 @@ class Ledger:
         self._running_tasks: dict[str, float] = {}  # when each unfinished step of the user's began
         self._workloads: dict[str, list[tuple[range | None, Workload]]] = {}
         self._last_time = -math.inf
-        for event in intact(events):
+        for event in events:
             self.apply(event)
         # Until a user's step has ended, it is unknown which services it changes.
         for began in self._running_tasks.values():
@@ -71,23 +67,29 @@ class Ledger:
         """Return the canaries that a step created."""
         return [service for service in self.by_name.values() if service.create.step == step]
 
-    def apply(self, event: Event) -> None:
-        """Add an intact event."""
-        kind, now = event["event"], float(event["t"])
+    def apply(self, event: ev.Event) -> None:
+        now = event.t
         self._follow_clock(now)
-        self.faults = self.faults or event.get("phase") in FAULT_PHASES
-        if kind == WRITE:
-            self._apply_write(event, now)
-        elif kind == ANSWER and event["key"] in self._unanswered:
-            service, write = self._unanswered.pop(event["key"])
-            write.error = str(event.get("error") or "")
-            self._answer(service, write, event["outcome"], event["id"], now)
-        elif kind in (BEGINS, ENDED):
-            self._apply_step(event, now)
-        elif kind in ("create", "probe", "probed", *_OUTCOMES) and isinstance(event.get("service"), str):
-            self._apply_create(event, now)
-        else:
-            self._apply_change(event, now)
+        self.faults = self.faults or event.phase in FAULT_PHASES
+        match event:
+            case ev.WriteSent():
+                self._apply_write(event, now)
+            case ev.WriteAnswered() if event.key in self._unanswered:
+                service, write = self._unanswered.pop(event.key)
+                write.error = event.error
+                self._answer(service, write, event.outcome, event.id, now)
+            case ev.CreateSent() | ev.ProbeSent():
+                self._apply_create(event, now)
+            case ev.CreateOutcome():
+                self._apply_outcome(event, now)
+            case ev.LoadBegins():
+                self._workloads.setdefault(event.phase, []).append(_workload(event.options))
+            case ev.Begins() if event.phase == USER_TASKS_PHASE:
+                self._running_tasks[event.step] = now
+            case ev.Ended() if event.phase == USER_TASKS_PHASE:
+                self._running_tasks.pop(event.step, None)
+            case _:
+                self._apply_change(event, now)
 
     def _follow_clock(self, now: float) -> None:
         """If the clock was set back, let the earlier writes be in effect from now on."""
@@ -97,14 +99,14 @@ class Ledger:
                     write.sent = min(write.sent, now)
         self._last_time = now
 
-    def _apply_write(self, event: Event, now: float) -> None:
-        write = Write(event["kind"], event["fields"], now, step=event["step"], manager=event["manager"])
+    def _apply_write(self, event: ev.WriteSent, now: float) -> None:
+        write = Write(event.kind, event.fields, now, step=event.step, manager=event.manager)
         if write.kind == CREATE:
-            self.by_name[event["name"]] = WrittenService(event["name"], [])
-        service = self.by_name[event["name"]] if write.kind == CREATE else self.by_id.get(event["id"])
+            self.by_name[event.name] = WrittenService(event.name, [])
+        service = self.by_name[event.name] if write.kind == CREATE else self.by_id.get(event.id)
         if service:
             service.writes.append(write)
-            self._unanswered[event["key"]] = service, write
+            self._unanswered[event.key] = service, write
 
     def _answer(self, service: WrittenService, write: Write, outcome: str, service_id: str, now: float) -> None:
         write.outcome = outcome
@@ -115,72 +117,75 @@ class Ledger:
             if not service.is_canary:
                 self.services[service_id] = service
 
-    def _apply_step(self, event: Event, now: float) -> None:
-        phase, began = event.get("phase"), event["event"] == BEGINS
-        if began and phase in CREATING_PHASES:
-            self._workloads.setdefault(phase, []).append(_workload(event["options"]))
-        elif began and phase == USER_TASKS_PHASE:
-            self._running_tasks[event.get("step", "")] = now
-        elif phase == USER_TASKS_PHASE:
-            self._running_tasks.pop(event.get("step", ""), None)
+    def _apply_create(self, event: ev.CreateSent | ev.ProbeSent, now: float) -> None:
+        service = self.by_name.get(event.service)
+        if service is None or service.id:
+            service = self._add_service(event.service, event.phase, now)
+        service.create.fields |= _requested_fields(event, service.kind)
+        service.create.outcome = AMBIGUOUS
 
-    def _apply_create(self, event: Event, now: float) -> None:
-        """Apply the sending or the outcome of a create that api/cluster.py may have retried."""
-        kind, name = event["event"], event["service"]
-        is_request = kind in ("create", "probe")
-        service = self.by_name.get(name)
-        if service is None or (service.id and is_request):
-            create = Write(CREATE, {"name": name}, now if is_request else -math.inf, retried=True)
-            service = self.by_name[name] = WrittenService(name, [create], kind=self._kind(event))
-        if is_request:
-            service.create.fields |= _requested_fields(event, service.kind)
-            service.create.outcome = AMBIGUOUS
-            return
-        service_id = str(event.get("id") or "")
-        outcome = _OUTCOMES.get(kind, ACKNOWLEDGED if service_id else AMBIGUOUS)
-        service.create.retried = event.get("attempts") != 1 or outcome == AMBIGUOUS
-        service.create.error = str(event.get("error") or "")
-        self._answer(service, service.create, outcome, service_id, now)
+    def _apply_outcome(self, event: ev.CreateOutcome, now: float) -> None:
+        service = self.by_name.get(event.service) or self._add_service(event.service, event.phase, -math.inf)
+        is_acknowledged = isinstance(event, ev.Created) or (isinstance(event, ev.Probed) and event.id)
+        outcome = ACKNOWLEDGED if is_acknowledged else REFUSED if isinstance(event, ev.CreateFailed) else AMBIGUOUS
+        service.create.retried = event.attempts != 1 or outcome == AMBIGUOUS
+        service.create.error = event.error
+        self._answer(service, service.create, outcome, event.id, now)
 
-    def _apply_change(self, event: Event, now: float) -> None:
-        kind = event["event"]
-        if kind == "delete":
-            self._add(event["ids"], Write(DELETE, {}, now))
-        elif kind == "deleted":
-            for service in filter(None, map(self.by_id.get, event["ids"])):
-                service.writes.append(Write(DELETE, {}, min(now, service.delete_sent), now, ACKNOWLEDGED))
-        elif kind == EDITED:
-            self._add(event["ids"], Write(UPDATE, _ANY_EDIT, float(event["since"]), now))
-        elif kind in (LOST, UNDELETED):
-            for service_id in event["services"]:
-                self.services.pop(service_id, None)
+    def _add_service(self, name: str, phase: str, sent: float) -> WrittenService:
+        create = Write(CREATE, {"name": name}, sent, retried=True)
+        self.by_name[name] = WrittenService(name, [create], kind=self._kind(name, phase))
+        return self.by_name[name]
+
+    def _apply_change(self, event: ev.Event, now: float) -> None:
+        match event:
+            case ev.DeleteSent():
+                self._add(event.ids, Write(DELETE, {}, now))
+            case ev.Deleted():
+                for service in filter(None, map(self.by_id.get, event.ids)):
+                    service.writes.append(Write(DELETE, {}, min(now, service.delete_sent), now, ACKNOWLEDGED))
+            case ev.Edited():
+                self._add(event.ids, Write(UPDATE, _ANY_EDIT, event.since, now))
+            case ev.LostWrites():
+                for service_id in event.services:
+                    self.services.pop(service_id, None)
 
     def _add(self, service_ids: Iterable[str], write: Write) -> None:
         for service in filter(None, map(self.by_id.get, service_ids)):
             service.writes.append(write)
 
-    def _kind(self, event: Event) -> Kind | None:
-        number = index_of(event["service"])
-        for numbers, phase_workload in reversed(self._workloads.get(event.get("phase", ""), [])):
+    def _kind(self, name: str, phase: str) -> Kind | None:
+        number = index_of(name)
+        for numbers, phase_workload in reversed(self._workloads.get(phase, [])):
             if number and (numbers is None or number in numbers):
                 return phase_workload.of(number)
         return None
 
 
-def _requested_fields(event: Event, kind: Kind | None) -> Fields:
+def _requested_fields(event: ev.CreateSent | ev.ProbeSent, kind: Kind | None) -> Fields:
     """Return the fields of a create, without the command, whose loss is the known defect `commands`."""
-    fields = {key: event[key] for key in ("replicas", "image") if key in event}
-    if event.get("mode") == GLOBAL:
-        del fields["replicas"]  # the journal has the number of nodes there
+    fields: Fields = {"replicas": event.replicas} if isinstance(event, ev.CreateSent) and event.mode != GLOBAL else {}
     if kind is None:
         return fields
     return {"image": kind.image, "mode": kind.mode, "env": dict.fromkeys(kind.env), **kind.limit_fields(), **fields}
 
 
-def _workload(options: Event) -> tuple[range | None, Workload]:
+def _workload(options: ev.LoadOptions) -> tuple[range | None, Workload]:
     """Return the service numbers that a phase's options apply to (None for all), and their Workload."""
-    numbers = range(options["first"], options["first"] + options["services"]) if "first" in options else None
-    kinds = options.get("kinds") or ""
-    if isinstance(kinds, str):
-        return numbers, workload(kinds, options["image"], options["replicas"])
-    return numbers, Workload([Kind(**kind) for kind in kinds])
+    numbers = None if options.first is None else range(options.first, options.first + (options.services or 0))
+    return numbers, Workload([_kind_of(kind) for kind in options.kinds] or [Kind(options.image, options.replicas)])
+
+
+def _kind_of(kind: ev.JournaledKind) -> Kind:
+    return Kind(
+        kind.image,
+        kind.replicas,
+        env=dict.fromkeys(kind.env, ""),
+        command=list(kind.command),
+        weight=1 if kind.weight is None else kind.weight,
+        mode=kind.mode or REPLICATED,
+        failing=kind.failing,
+        bystander=kind.bystander,
+        temporary=kind.temporary,
+        _limits=kind._limits or 0,
+    )

@@ -22,6 +22,8 @@ from .status import Lease, Status
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
 
+    from ...records.events import Event
+
 CAPTURE_SECONDS = 10.0
 CAPTURE_LEAD = 4.0  # maximum seconds for a profiling request to reach the hosts
 
@@ -169,9 +171,9 @@ class Reporter:
         recent = [family for family, requested_at in self._requested_at.items() if now - requested_at < CAPTURE_LEAD]
         self._status.request_capture("+".join(recent), seconds)
 
-    def event(self, event: str, **details: t.Any) -> None:
+    def event(self, event: Event | str, **details: object) -> None:
         """Write one event to the journal synchronously."""
-        self.journal.write(self.phase, {"event": event, **details})
+        self.journal.write(self.phase, {"event": event, **details} if isinstance(event, str) else event)
 
     @contextlib.contextmanager
     def table(self, columns: Sequence[str], part: str = "") -> Iterator[samples.SampleTable]:
