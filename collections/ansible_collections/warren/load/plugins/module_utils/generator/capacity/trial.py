@@ -14,10 +14,11 @@ from ...api.timers import HEARTBEAT, NODE_DOWN_WITHIN, SCHEDULER_TICK
 from ...judge.judging import judge
 from ...judge.limits import limit_text
 from ...node.inspection.host import usable_cpus
+from ...records.measurements.checks import Replies
 from ...stats.starvation import is_starved
 from ...text.units import all_of, convert, pluralize, quantity
 from ..checks.events import EXCUSED
-from ..checks.reply_checks import ReplySummary, merge_summaries
+from ..checks.reply_checks import merge_summaries
 from ..phases import latency
 from ..phases.throughput import BUSY, MAX_OPEN_LOOP_CALLS
 from ..polling.observing import Observer, ready_workers
@@ -73,7 +74,7 @@ class TrialRunner:
     ) -> None:
         self.memory_limit: float | None = None
         self.signs: list[Sign] = []
-        self.replies: ReplySummary | None = None
+        self.replies: Replies | None = None
         self._disturbed_at: float | None = None
         self._scheduler_period: float | None = None
         self._failed_before_size = 0

@@ -15,6 +15,7 @@ import time
 import typing as t
 
 from ...api.errors import NotLeader, Unreachable, WarrenError
+from ...records.measurements.checks import Agreement, ManagerDifference
 from ...records.run_names import owning_run
 from ..engine.fault_marks import read_episodes
 from ..polling.observing import ELECTION_SECONDS
@@ -43,26 +44,6 @@ class RecordKey(t.NamedTuple):
 
 Version = tuple[object, ...]
 Snapshot = dict[RecordKey, Version]
-
-
-class ManagerDifference(t.TypedDict):
-    """The number of records in which a manager differs from the leader, and one example."""
-
-    manager: str
-    records: int
-    kind: str
-    id: str
-    service: str
-    missing_on: str  # the manager that lacks the record, if one does
-    fields: list[str]  # without their values, which may be secret
-
-
-class Agreement(t.TypedDict):
-    leader: str
-    compared: list[str]  # the followers that agree or differ
-    undecided: list[str]  # those that did not answer, or were still catching up at the timeout
-    refusing: list[str]  # those that leave reads to the leader
-    differences: list[ManagerDifference]
 
 
 @dataclasses.dataclass
@@ -156,33 +137,33 @@ async def check(cluster: Cluster, reporter: Reporter, run_id: str | None) -> Agr
         await asyncio.gather(*map(poll, pending))
         pending = [follower for follower in pending if follower.needs_poll(time.monotonic())]
     decided = [follower for follower in followers if follower.decided]
-    return {
-        "leader": leader,
-        "compared": [follower.name for follower in decided],
-        "undecided": [follower.name for follower in followers if follower.open or follower.down],
-        "refusing": [follower.name for follower in followers if follower.refuses_reads],
-        "differences": [
+    return Agreement(
+        leader=leader,
+        compared=[follower.name for follower in decided],
+        undecided=[follower.name for follower in followers if follower.open or follower.down],
+        refusing=[follower.name for follower in followers if follower.refuses_reads],
+        differences=[
             _difference(follower, leader, leader_snapshots[0] | leader_snapshots[-1])
             for follower in decided
             if follower.unmatched
         ],
-    }
+    )
 
 
 def _difference(follower: _Follower, leader: str, leader_snapshot: Snapshot) -> ManagerDifference:
     unmatched = follower.unmatched or set()
     key = min(unmatched, key=lambda key: (key.kind != "service", key.service, key.id))
     actual, expected = follower.snapshot.get(key, ()), leader_snapshot.get(key, ())
-    return {
-        "manager": follower.name,
-        "records": len(unmatched),
-        "kind": key.kind,
-        "id": key.id,
-        "service": key.service,
-        "missing_on": follower.name if not actual else "" if expected else leader,
-        "fields": [
+    return ManagerDifference(
+        manager=follower.name,
+        records=len(unmatched),
+        kind=key.kind,
+        id=key.id,
+        service=key.service,
+        missing_on=follower.name if not actual else "" if expected else leader,
+        fields=[
             field
             for field, follower_value, leader_value in zip(FIELDS[key.kind], actual, expected, strict=False)
             if follower_value != leader_value
         ],
-    }
+    )

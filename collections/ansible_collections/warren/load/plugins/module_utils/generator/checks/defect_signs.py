@@ -12,35 +12,30 @@ import math
 import typing as t
 from collections import Counter
 
+from ...records.measurements.checks import Commands, DefectSigns, FirstPlacement
 from .container_history import RunHistory
 from .ledger import FAULT_PHASES, Ledger
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
+    from ...records.events import Event
     from ...records.messages import ContainerRecord, NodeRecord, ServiceRecord
 
-    Events = Sequence[Mapping[str, t.Any]]
 
-
-def first_placement(
-    events: Events, workers: Iterable[NodeRecord], foreign: Mapping[str, int]
-) -> dict[str, dict[str, int]]:
+def first_placement(events: Sequence[Event], workers: Iterable[NodeRecord], foreign: Mapping[str, int]) -> DefectSigns:
     """Count where the replicas of new services were placed, up to the first fault.
 
-    Even v1.6.0 spreads global services, scale-ups and replacements, so those are left out. ``spread`` counts the
-    services that did not land entirely on the same node as the previous service, so losing a node adds only 1 to it.
-    ``first_replicas`` counts by worker, without the ``unequal`` ones. ``foreign`` counts other containers by node.
+    Even v1.6.0 spreads global services, scale-ups and replacements, so those are left out. Losing a node adds
+    only 1 to ``spread``. ``foreign`` counts other containers by node.
     """
-    first_fault_at = min(
-        (event.get("t", 0.0) for event in events if event.get("phase") in FAULT_PHASES), default=math.inf
-    )
+    first_fault_at = min((event.t for event in events if event.phase in FAULT_PHASES), default=math.inf)
     replicas_by_node, previous_node = Counter[str](), set[str]()
     services = spread = 0
     for service in RunHistory(events).services.values():
         if service.is_global or service.failing:
             continue
-        changed_at = min(first_fault_at, service.edited, *(start for start, _end in service.rollouts))
+        changed_at = min(first_fault_at, service.edited, *(rollout.began for rollout in service.rollouts))
         initial = service.containers[: service.replicas]
         if placed_on := [container.node for container in initial if container.node and container.came < changed_at]:
             replicas_by_node.update(placed_on)
@@ -48,16 +43,16 @@ def first_placement(
             spread += len({*previous_node, *placed_on}) > 1
             previous_node = {placed_on[-1]}
     unequal = _unequal_workers(replicas_by_node, {worker.id: worker for worker in workers}, foreign)
-    totals = {
-        "services": services,
-        "spread": spread,
-        "containers": replicas_by_node.total(),
-        "nodes": len(replicas_by_node),
-    }
-    return {
-        "placement": totals | {"unequal": len(unequal)},
-        "first_replicas": {node: count for node, count in replicas_by_node.items() if node not in unequal},
-    }
+    return DefectSigns(
+        placement=FirstPlacement(
+            services=services,
+            spread=spread,
+            containers=replicas_by_node.total(),
+            nodes=len(replicas_by_node),
+            unequal=len(unequal),
+        ),
+        first_replicas={node: count for node, count in replicas_by_node.items() if node not in unequal},
+    )
 
 
 def _unequal_workers(placed: Counter[str], workers: Mapping[str, NodeRecord], foreign: Mapping[str, int]) -> set[str]:
@@ -78,12 +73,11 @@ def _unequal_workers(placed: Counter[str], workers: Mapping[str, NodeRecord], fo
     }
 
 
-def commands(events: Events, services: Iterable[ServiceRecord], records: Iterable[ContainerRecord]) -> dict[str, int]:
-    """Count the services that were sent with a command, and those of them for which Warren returns none."""
+def commands(
+    events: Sequence[Event], services: Iterable[ServiceRecord], records: Iterable[ContainerRecord]
+) -> Commands:
     ids_with_command = Ledger(events).ids_of(lambda kind: bool(kind.command))
     with_command = [service for service in services if service.id in ids_with_command]
     passed_on = {record.service_id for record in records if record.command} if with_command else ()
-    return {
-        "sent": len(with_command),
-        "dropped": sum(not service.command and service.id not in passed_on for service in with_command),
-    }
+    dropped = sum(not service.command and service.id not in passed_on for service in with_command)
+    return Commands(sent=len(with_command), dropped=dropped)

@@ -10,13 +10,13 @@ import typing as t
 from collections import Counter
 
 from ...api.worker_limits import MAX_REPLY_BYTES
-from ...records.figures import Figure
+from ...records.events import Event, RecordsRemoved
+from ...records.measurements.checks import Failing
 from ...stats.summaries import number
-from ..polling.record_watch import REMOVED
 from .container_history import RunHistory
 
 if t.TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Sequence
 
     from ...records.messages import ContainerRecord
 
@@ -26,27 +26,7 @@ MIN_LEAK_AGE = 45.0
 FIELD_OVERHEAD = 3  # bytes that a reply needs for the tag and the length of each record
 
 
-class Failing(t.TypedDict):
-    """The measurements of the failing services. The `cleanup` module's documentation describes each field."""
-
-    services: int
-    seconds: float
-    ended: int
-    replacements: Figure
-    replicas: int
-    occupied: float | None
-    records: int
-    leak_age: float
-    leaked: int | None
-    unreported: int
-    leak_rate: Figure
-    fullest_node: str | None
-    reply_limit_in: Figure
-
-
-def measure(
-    events: Sequence[Mapping[str, t.Any]], records: Sequence[ContainerRecord], polled_at: float
-) -> Failing | None:
+def measure(events: Sequence[Event], records: Sequence[ContainerRecord], polled_at: float) -> Failing | None:
     """Return the measurements of a run's failing services, or None if none of them exists at Unix time ``polled_at``.
 
     ``records`` are the run's container records at that time.
@@ -68,7 +48,7 @@ def measure(
         max(0, sum(container.came <= polled_at for container in service.containers) - service.replicas)
         for service in services
     )
-    removals = (item for event in events if event.get("event") == REMOVED for item in event["last_seen"].items())
+    removals = (item for event in events if isinstance(event, RecordsRemoved) for item in event.last_seen.items())
     removal_ages = (
         last_seen - end_times[container_id] for container_id, last_seen in removals if container_id in end_times
     )
@@ -81,23 +61,21 @@ def measure(
     replicas = sum(service.replicas for service in services)
     total_lifetime = sum(end_times.get(container.id, polled_at) - container.came for container in containers)
     service_ids = {service.id for service in services}
-    return {
-        "services": len(services),
-        "seconds": round(elapsed, 1),
-        "ended": len(end_times),
-        "replacements": number(60 * replaced / elapsed if elapsed > 0 else None, "1/min", replaced),
-        "replicas": replicas,
-        "occupied": round(100 * total_lifetime / replicas / elapsed, 1) if replicas and elapsed > 0 else None,
-        "records": sum(record.service_id in service_ids for record in records),
-        "leak_age": round(leak_age, 1),
-        "leaked": len(leaked) if overdue_ids else None,
-        "unreported": sum(
-            record.desired_state == "shutdown" and record.actual_state != "complete" for record in leaked
-        ),
-        "leak_rate": number(per_minute and per_minute * len(leaked), "1/min", len(overdue_ids)),
-        "fullest_node": node,
-        "reply_limit_in": number(seconds, "s", len(leaked)),
-    }
+    return Failing(
+        services=len(services),
+        seconds=round(elapsed, 1),
+        ended=len(end_times),
+        replacements=number(60 * replaced / elapsed if elapsed > 0 else None, "1/min", replaced),
+        replicas=replicas,
+        occupied=round(100 * total_lifetime / replicas / elapsed, 1) if replicas and elapsed > 0 else None,
+        records=sum(record.service_id in service_ids for record in records),
+        leak_age=round(leak_age, 1),
+        leaked=len(leaked) if overdue_ids else None,
+        unreported=sum(record.desired_state == "shutdown" and record.actual_state != "complete" for record in leaked),
+        leak_rate=number(per_minute and per_minute * len(leaked), "1/min", len(overdue_ids)),
+        fullest_node=node,
+        reply_limit_in=number(seconds, "s", len(leaked)),
+    )
 
 
 def _reply_limit(

@@ -6,14 +6,15 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from ...records.run_names import run_id_of_canary
 from ...text.masking import without_known
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
+    from google.protobuf.message import Message
 
-Fields = dict[str, t.Any]  # the arguments of a protobuf message; None stands for a value that is not known
+Fields = dict[str, object]  # the arguments of a protobuf message; None stands for a value that is not known
 
 CANARY_VARIABLES = ("KEPT", "CHANGED", "REMOVED", "ADDED")
 SERVICE_NAMES = ("name", "service_name")  # the fields that say which service a record belongs to
@@ -26,7 +27,7 @@ class FieldDifference(t.NamedTuple):
     written: str
 
 
-def differences(record: object, written: Mapping[str, t.Any], prefix: str = "") -> Iterator[FieldDifference]:
+def differences(record: object, written: Mapping[str, object], prefix: str = "") -> Iterator[FieldDifference]:
     """Yield the written fields that the record has with another value. Ports and networks may be in any order.
 
     A record with another service's name yields only that name, because its other fields may be somebody's secrets.
@@ -39,11 +40,11 @@ def differences(record: object, written: Mapping[str, t.Any], prefix: str = "") 
         returned = getattr(record, name)
         if value is None:
             continue
-        if name == "env":
+        if name == "env" and isinstance(value, Mapping):
             yield from _env_differences(returned, value, visible_variables(str(getattr(record, "name", ""))))
-        elif name == "command" and not prefix:
+        elif name == "command" and not prefix and isinstance(value, Iterable):
             yield from _command_differences(list(returned), list(value))
-        elif name == "ports":
+        elif name == "ports" and isinstance(value, list):
             yield from _port_differences(returned, value)
         elif isinstance(value, dict):
             yield from differences(returned, value, f"{prefix}{name}.")
@@ -51,7 +52,7 @@ def differences(record: object, written: Mapping[str, t.Any], prefix: str = "") 
             yield FieldDifference(prefix + name, _shown(record, name, returned), _shown(record, name, value))
 
 
-def _shown(record: t.Any, name: str, value: t.Any) -> str:
+def _shown(record: object, name: str, value: object) -> str:
     """Return a field's value as text, and that of an enum by its name."""
     field = record.DESCRIPTOR.fields_by_name.get(name) if hasattr(record, "DESCRIPTOR") else None
     member = field.enum_type.values_by_number.get(value) if field and field.enum_type else None
@@ -63,18 +64,20 @@ def visible_variables(service: str) -> Sequence[str]:
     return CANARY_VARIABLES if run_id_of_canary(service) else ()
 
 
-def fields_of(record: t.Any, names: Iterable[str]) -> Fields:
+def fields_of(record: object, names: Iterable[str]) -> Fields:
     """Return these fields of a record as differences() takes them."""
-
-    def plain(value: t.Any) -> t.Any:
-        if hasattr(value, "ListFields"):
-            return {field.name: plain(item) for field, item in value.ListFields()}
-        return value
-
-    fields = {name: plain(getattr(record, name)) for name in names}
-    if "ports" in fields:
-        fields["ports"] = [{"name": port.name, **plain(port)} for port in record.ports]
+    fields = {name: _plain(getattr(record, name)) for name in names}
+    if isinstance(ports := fields.get("ports"), Iterable):
+        fields["ports"] = [{"name": port.name, **_set_fields(port)} for port in ports]
     return fields
+
+
+def _plain(value: object) -> object:
+    return _set_fields(t.cast("Message", value)) if hasattr(value, "ListFields") else value
+
+
+def _set_fields(record: Message) -> Fields:
+    return {field.name: _plain(value) for field, value in record.ListFields()}
 
 
 def describe(wrong_fields: Sequence[FieldDifference]) -> str:
@@ -86,8 +89,8 @@ def describe(wrong_fields: Sequence[FieldDifference]) -> str:
     return ", and ".join(f"{field} {returned} instead of {written}" for field, returned, written in shown)
 
 
-def _comparable(name: str, value: t.Any) -> object:
-    return sorted(value) if name == "networks" else value
+def _comparable(name: str, value: object) -> object:
+    return sorted(value) if name == "networks" and isinstance(value, Iterable) else value
 
 
 def _command_differences(returned: Sequence[str], written: Sequence[str]) -> Iterator[FieldDifference]:

@@ -13,6 +13,9 @@ from collections import Counter
 from ...api import call_times
 from ...api.errors import WarrenError
 from ...records import journal
+from ...records.events import WrongReply
+from ...records.measurements.checks import FinalCheck
+from ...records.record import ABSENT, NULL
 from ...records.run_names import run_id_of, run_id_of_failing
 from ...records.unreadable import UnreadableTally
 from ..claims.claims import renewing
@@ -32,7 +35,6 @@ from . import (
     side_effects,
 )
 from .container_history import RunHistory
-from .events import WrongReplyEvent, read_intact
 from .fields import FieldDifference, describe, differences, fields_of
 from .ledger import Ledger
 from .placement import Spread
@@ -41,9 +43,9 @@ if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
 
     from ...api.cluster import Cluster
+    from ...records.measurements.checks import Agreement, Replies
     from ...records.messages import ContainerRecord, NodeRecord, ServiceRecord
     from ..engine.reporter import Reporter
-    from .reply_checks import ReplySummary
     from .writes import WrittenService
 
 # A service counts as edited if its creation and update times differ by more than this many nanoseconds.
@@ -66,8 +68,8 @@ class FinalChecks:
         self._cluster = cluster
         self._reporter = reporter
         self._desired_counts: Counter[str] = Counter()
-        self._replies: ReplySummary | None = None
-        self._agreement: agreement.Agreement | None = None
+        self._replies: Replies | None = None
+        self._agreement: Agreement | None = None
         self._records: list[ContainerRecord] = []
         self._services: list[ServiceRecord] = []
         self._ready_ids: list[str] | None = None
@@ -159,7 +161,7 @@ class FinalChecks:
 
     def reported_running(self, *, hollow: bool) -> reported.Reported:
         """Return when Warren last reported each of the run's containers as running. Call after before_deletes()."""
-        events = read_intact(self._reporter.journal.path, UnreadableTally())
+        events = list(journal.read(self._reporter.journal.path))
         return reported.running_until(events, self._records, self.polled_at, hollow=hollow)
 
     async def _check_global_services(self, services: list[ServiceRecord], changes: Changes) -> None:
@@ -179,21 +181,22 @@ class FinalChecks:
             self.polled_at = time.time()
             changes.take(self._records, self.polled_at)
 
-    def measurements(self) -> dict[str, object]:
+    def measurements(self) -> FinalCheck:
         """Return the results of all checks, for the phase's measurements."""
         path, damaged = self._reporter.journal.path, UnreadableTally()
-        events = read_intact(path, damaged)
+        events = list(journal.read(path, damaged.callback_for(path.name)))
         violations = invariants.check(events, self._desired_counts, self.polled_at, self.spread)
-        failing = failing_services.measure(events, self._records, self.polled_at)
-        context = {"workers_ready": self._ready_ids, "unreadable": damaged.rows()}
-        signs = {
-            **defect_signs.first_placement(events, self._workers, self._foreign_counts),
-            "commands": defect_signs.commands(events, self._services, self._records),
-        }
-        required = {"invariants": {**violations, **context}, "replies": self._replies, "defect_signs": signs}
-        harm = side_effects.by_step(events, self.spread.listed if self.spread else None)
-        optional = {"failing": failing, "agreement": self._agreement, "side_effects": harm}
-        return {**required, **{name: part for name, part in optional.items() if part}}
+        violations.workers_ready, violations.unreadable = self._ready_ids, damaged.rows()
+        signs = defect_signs.first_placement(events, self._workers, self._foreign_counts)
+        signs.commands = defect_signs.commands(events, self._services, self._records)
+        return FinalCheck(
+            invariants=violations,
+            replies=self._replies or NULL,
+            defect_signs=signs,
+            failing=failing_services.measure(events, self._records, self.polled_at) or ABSENT,
+            agreement=self._agreement or ABSENT,
+            side_effects=side_effects.by_step(events, self.spread.listed if self.spread else None) or ABSENT,
+        )
 
 
 def _is_edited(service: ServiceRecord) -> bool:
@@ -218,7 +221,16 @@ def _check_container_specs(
         if wrong := _uninherited(container, service, ledger.by_id.get(service.id)):
             defect = f"ListContainers returned container {container.id} of {service.name} with {describe(wrong)}"
             call_times.current().add_wrong("ListContainers", defect)
-            WrongReplyEvent(time.time(), service.name, "ListContainers", wrong, container.id).write(reporter)
+            reporter.event(
+                WrongReply(
+                    at=time.time(),
+                    name=service.name,
+                    method="ListContainers",
+                    differences=wrong,
+                    container=container.id,
+                    found=True,
+                )
+            )
             return
 
 

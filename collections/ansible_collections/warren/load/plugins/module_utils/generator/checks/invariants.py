@@ -16,39 +16,25 @@ import math
 import typing as t
 from collections import Counter
 
+from ...records.measurements.checks import Invariants
+from ...records.record import ABSENT
 from ...records.run_names import index_of
 from ...text.units import pluralize, truncate_list
 from .container_history import RunHistory, ServiceHistory
-from .events import LOST, UNDELETED
 from .placement import MAX_NODES, Slot, describe_skipped_nodes
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
+    from ...records.events import Event
     from .placement import Spread
 
 MOST_EXAMPLES = 3
 MAX_INDEXES = 50
 
 
-class Invariants(t.TypedDict):
-    """Counts and examples of invariant violations. The `cleanup` module's documentation describes each field."""
-
-    services: int
-    containers_changed: int | None
-    containers_ended: int
-    containers_extra: int
-    containers_moved: int
-    containers_missing: int
-    containers_skipped: int
-    creates_lost: int
-    deletes_lost: int
-    changed_services: t.NotRequired[list[int]]
-    examples: dict[str, list[str]]
-
-
 def check(
-    events: Iterable[Mapping[str, t.Any]],
+    events: Iterable[Event],
     desired_counts: Mapping[str, int],
     polled_at: float,
     spread: Spread | None = None,
@@ -60,13 +46,12 @@ def check(
     """
     history = RunHistory(events, spread.listed if spread else None)
     totals: Counter[str] = Counter()
-    examples: dict[str, list[str]] = {kind: list(names.values()) for kind, names in history.writes.items()}
-    examples["containers"] = []
+    examples = {"lost": list(history.lost.values()), "undeleted": list(history.undeleted.values()), "containers": []}
     drops: list[tuple[float, int]] = []
     skipped: list[Slot] = []
     changed: list[str] = []
     for service_id, service in history.services.items():
-        if service_id in history.writes[LOST] or service.failing:
+        if service_id in history.lost or service.failing:
             continue
         service_drops = _downtime_changes(history, service)
         drops += service_drops
@@ -88,21 +73,19 @@ def check(
     if skipped:
         examples["skipped"] = describe_skipped_nodes(skipped)
     saw_containers = any(service.containers for service in history.services.values() if not service.failing)
-    result: Invariants = {
-        "services": len(history.services),
-        "containers_changed": totals["changed"] if saw_containers else None,
-        "containers_ended": totals["ended"],
-        "containers_extra": totals["extra"],
-        "containers_moved": totals["moved"],
-        "containers_missing": max(_peak(drops), len(skipped)),
-        "containers_skipped": len(skipped),
-        "creates_lost": len(history.writes[LOST]),
-        "deletes_lost": len(history.writes[UNDELETED]),
-        "examples": {kind: texts[:MOST_EXAMPLES] for kind, texts in examples.items()},
-    }
-    if changed:
-        result["changed_services"] = indexes(changed)
-    return result
+    return Invariants(
+        services=len(history.services),
+        containers_changed=totals["changed"] if saw_containers else None,
+        containers_ended=totals["ended"],
+        containers_extra=totals["extra"],
+        containers_moved=totals["moved"],
+        containers_missing=max(_peak(drops), len(skipped)),
+        containers_skipped=len(skipped),
+        creates_lost=len(history.lost),
+        deletes_lost=len(history.undeleted),
+        examples={kind: texts[:MOST_EXAMPLES] for kind, texts in examples.items()},
+        changed_services=indexes(changed) or ABSENT,
+    )
 
 
 def indexes(names: Iterable[str]) -> list[int]:

@@ -14,22 +14,23 @@ import typing as t
 
 from ...api.errors import NotFound, WarrenError
 from ...api.schema import message
-from .events import LOST, UNDELETED
+from ...records.events import Event, LostCreates, LostDeletes, LostWrites
 from .ledger import Ledger
 
 if t.TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping
+    from collections.abc import Collection, Iterable
 
     from ...api.cluster import Cluster
     from ..engine.reporter import Reporter
+    from .writes import WrittenService
 
 LEADER_TIMEOUT = 1.0
 TIMEOUT = 5.0  # seconds for each GetService
 
 
-def lost_creates(events: Iterable[Mapping[str, t.Any]]) -> dict[str, str]:
+def lost_creates(events: Iterable[Event]) -> dict[str, str]:
     """Return ``{service id: name}`` for the lost creates in the journal: those acknowledged but never stored."""
-    return {key: name for event in events if event.get("event") == LOST for key, name in event["services"].items()}
+    return {key: name for event in events if isinstance(event, LostCreates) for key, name in event.services.items()}
 
 
 async def check_leader(cluster: Cluster, reporter: Reporter) -> None:
@@ -52,31 +53,31 @@ async def record_lost_writes(
     """
     services = Ledger.read(reporter.journal.path).services.values()
     absent = [service for service in services if service.id not in listed_ids and service.create.applied < listed_at]
-    suspects = {
-        LOST: [service for service in absent if service.must_exist],
-        UNDELETED: [service for service in services if service.id in listed_ids and service.deleted < listed_at],
+    suspects: dict[type[LostWrites], list[WrittenService]] = {
+        LostCreates: [service for service in absent if service.must_exist],
+        LostDeletes: [service for service in services if service.id in listed_ids and service.deleted < listed_at],
     }
-    confirmed: dict[str, dict[str, str]] = {LOST: {}, UNDELETED: {}}
+    confirmed: dict[type[LostWrites], dict[str, str]] = {LostCreates: {}, LostDeletes: {}}
     try:
         for kind, candidates in suspects.items():
             for service in candidates:
-                if await _exists(cluster, service.id) == (kind == UNDELETED):
+                if await _exists(cluster, service.id) == (kind is LostDeletes):
                     confirmed[kind][service.id] = service.name
                 if reporter.stopped():
                     break
     except WarrenError as error:  # stop checking for lost writes, and count the failed call
         reporter.retries[str(error)] += 1
-    if confirmed[LOST]:
+    if confirmed[LostCreates]:
         # Reread the journal, because a concurrent step may have deleted a missing service in the meantime.
         current = Ledger.read(reporter.journal.path).services
-        confirmed[LOST] = {
+        confirmed[LostCreates] = {
             service_id: name
-            for service_id, name in confirmed[LOST].items()
+            for service_id, name in confirmed[LostCreates].items()
             if service_id in current and current[service_id].must_exist
         }
     for kind, names in confirmed.items():
         if names:
-            reporter.event(kind, services=names)
+            reporter.event(kind(services=names))
 
 
 async def find_gone(cluster: Cluster, reporter: Reporter, service_ids: Collection[str]) -> set[str]:

@@ -15,8 +15,9 @@ from ..polling.observing import is_active, ready_workers
 from ..workload import GLOBAL
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
+    from collections.abc import Iterable
 
+    from ...records.events import CreateSent
     from ...records.messages import ContainerRecord, NodeRecord, ServiceRecord
 
 MAX_NODES = 3  # maximum number of nodes that are reported individually
@@ -36,9 +37,8 @@ def size_of(service: ServiceRecord) -> int | None:
     return None if service.mode == GLOBAL else service.replicas
 
 
-def journaled_size(create: Mapping[str, t.Any]) -> int | None:
-    """Return the size of the service in a "create" event of the journal."""
-    return None if create.get("mode") == GLOBAL else int(create["replicas"])
+def journaled_size(create: CreateSent) -> int | None:
+    return None if create.mode == GLOBAL else create.replicas
 
 
 def slot_of(record: ContainerRecord, sizes: Sizes) -> Slot:

@@ -18,6 +18,7 @@ from collections import Counter
 
 from ...api import call_times
 from ...api.errors import NotFound, WarrenError, is_timeout, shows_election
+from ...records.measurements.checks import Races, ReadBack, Replies
 from ...records.run_names import new_canary_name
 from ...text.units import pluralize
 from . import canaries, readings
@@ -34,7 +35,6 @@ if t.TYPE_CHECKING:
     from ...records.messages import ServiceRecord
     from ..engine.reporter import Reporter
     from .fields import Fields
-    from .reply_checks import ReplySummary
 
 # With its data in memory, a manager that replies before it commits is caught by only about one read in ten.
 CREATES, CREATES_ON_RUNNING_CLUSTER = 200, 20
@@ -45,18 +45,6 @@ CREATE_SECONDS, UPDATE_SECONDS, DELETE_SECONDS = 2.0, 1.5, 1.0
 LONG_LIST_SECONDS = 90.0  # for the creates of a list that must have a certain length
 BY_NAME = 4  # every nth canary is also read by name
 LEADER_TIMEOUT = 10.0
-
-
-class Summary(t.TypedDict):
-    """What the read-back covered. ``replies`` has the replies that are judged."""
-
-    creates: int  # how many were read back
-    missed: int  # how many of those were not found
-    listed: int  # how many canaries the first list was expected to contain
-    lives: int  # how many canaries were read back after every write; 0 if a list was missing or too short
-    removed: bool  # whether all canaries are gone again
-    replies: ReplySummary
-    races: dict[str, object]  # how many of each kind were checked, how many ``lost`` a write, and ``examples``
 
 
 class _Abandoned(Exception):
@@ -253,7 +241,7 @@ async def check(
     *,
     own_cluster: bool = True,
     long_list: bool = False,
-) -> Summary:
+) -> ReadBack:
     """Take up to ``count`` canaries through their scripts on the leader. With ``long_list``, all must be created.
 
     If the leader changes meanwhile, stale replies prove nothing, so the check is repeated once.
@@ -301,13 +289,13 @@ async def _count_timeouts(cluster: Cluster, leader_id: str, errors: list[WarrenE
             call_times.current().add_timeout(error)
 
 
-def _summary(attempts: list[_Attempt], min_listed: int, reporter: Reporter, *, removed: bool) -> Summary:
+def _summary(attempts: list[_Attempt], min_listed: int, reporter: Reporter, *, removed: bool) -> ReadBack:
     """Return the counts of the last attempt, with the wrong replies of all."""
     wrong = [reply for last, led, _deposed in attempts for reply in last.readings.judged(led_throughout=led)]
     answered = sum(attempt.lifecycles.readings.count for attempt in attempts)
     unjudged = sum(len(attempt.lifecycles.readings.wrong) for attempt in attempts) - len(wrong)
     counts: Counter[str] = Counter()
-    races: dict[str, object] = {}
+    races = Races()
     led_throughout = bool(attempts) and attempts[-1].led_throughout
     if attempts:
         last = attempts[-1].lifecycles
@@ -315,25 +303,25 @@ def _summary(attempts: list[_Attempt], min_listed: int, reporter: Reporter, *, r
         if counts["listed"] < min_listed:
             counts["lives"] = 0
         reporter.problems += _gaps(last, min_listed, led_throughout=led_throughout)
-        races = _races(last) if led_throughout else {}
+        races = _races(last) if led_throughout else Races()
     examples = readings.typical(wrong)
     for reply in examples:
-        reply.event().write(reporter)
-    return {
-        "creates": counts["creates"],
-        "missed": counts["missed"],
-        "listed": counts["listed"],
-        "lives": counts["lives"],
-        "removed": removed,
-        "races": races,
-        "replies": {
-            "answered": answered,
-            "checked": answered - unjudged,
-            "wrong": len(wrong) if answered > unjudged else None,
-            "lag_allowed": 0.0 if led_throughout else None,
-            "examples": [reply.text() for reply in examples],
-        },
-    }
+        reporter.event(reply.event())
+    return ReadBack(
+        creates=counts["creates"],
+        missed=counts["missed"],
+        listed=counts["listed"],
+        lives=counts["lives"],
+        removed=removed,
+        races=races,
+        replies=Replies(
+            answered=answered,
+            checked=answered - unjudged,
+            wrong=len(wrong) if answered > unjudged else None,
+            lag_allowed=0.0 if led_throughout else None,
+            examples=[reply.text() for reply in examples],
+        ),
+    )
 
 
 def _gaps(lifecycles: _Lifecycles, min_listed: int, *, led_throughout: bool) -> Iterable[str]:
@@ -351,8 +339,12 @@ def _gaps(lifecycles: _Lifecycles, min_listed: int, *, led_throughout: bool) -> 
         yield f"{stale[0].text()}; that is not judged, because a follower may have answered"
 
 
-def _races(lifecycles: _Lifecycles) -> dict[str, object]:
+def _races(lifecycles: _Lifecycles) -> Races:
     lost = {reply.service: reply for reply in lifecycles.readings.raced}.values()
     first_by_kind = {reply.contradiction.race[0].kind: reply for reply in reversed(lost) if reply.contradiction.race}
-    counts = {kind: lifecycles.counts[kind] for kind in (TWO_UPDATES, canaries.UPDATE_AND_DELETE)}
-    return {**counts, "lost": len(lost), "examples": [reply.race_example() for reply in first_by_kind.values()]}
+    return Races(
+        updates=lifecycles.counts[TWO_UPDATES],
+        deletes=lifecycles.counts[canaries.UPDATE_AND_DELETE],
+        lost=len(lost),
+        examples=[reply.race_example() for reply in first_by_kind.values()],
+    )

@@ -20,12 +20,13 @@ from ...api import call_times
 from ...api.errors import NoLeader, NotFound, NotLeader, WarrenError, is_transient
 from ...api.hollow_nodes import SCHEDULABLE_ROLES
 from ...api.schema import METHODS, message
+from ...records.events import WrongReply
+from ...records.measurements.checks import Replies
 from ...text.masking import without_known
 from ..polling.confirmed_lists import is_revivable, must_stay
 from ..polling.observing import is_running, nanoseconds
-from .events import WrongReplyEvent
 from .fields import SERVICE_NAMES
-from .reply_checks import MAX_EXAMPLES, ReplySummary
+from .reply_checks import MAX_EXAMPLES
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -87,7 +88,7 @@ async def check(
     services: Sequence[ServiceRecord],
     containers: Sequence[ContainerRecord],
     calls: int = CALLS,
-) -> ReplySummary:
+) -> Replies:
     """Read some of the run's ``services`` and ``containers`` back, and return how many replies were wrong."""
     lists: dict[str, Sequence[object]] = {
         "ListServices": services,
@@ -115,7 +116,9 @@ async def check(
         checked += 1
         if defect:
             defects.append(f"{read.method} {defect}")
-            WrongReplyEvent(time.time(), "", read.method, []).write(reporter)
+            reporter.event(
+                WrongReply(at=time.time(), name="", method=read.method, differences=[], container="", found=True)
+            )
         reads_to_repeat[f"{read.method} {read.key}", str(read.listed is None)] = read
         if not read.key:
             lists[read.method] = records or ()
@@ -125,13 +128,13 @@ async def check(
             *(_repeat(leader, read, calls - ROUNDS, end, call_lock) for read in reads_to_repeat.values())
         ):
             answered, checked, defects = answered + count, checked + count, defects + new_defects
-    return {
-        "answered": answered,
-        "checked": checked,
-        "wrong": len(defects) if checked else None,
-        "lag_allowed": 0.0,
-        "examples": list(dict.fromkeys(defects))[:MAX_EXAMPLES],
-    }
+    return Replies(
+        answered=answered,
+        checked=checked,
+        wrong=len(defects) if checked else None,
+        lag_allowed=0.0,
+        examples=list(dict.fromkeys(defects))[:MAX_EXAMPLES],
+    )
 
 
 async def _repeat(

@@ -13,8 +13,9 @@ from collections import Counter
 from ...api import members
 from ...api.errors import NotFound
 from ...api.schema import message
+from ...records import events as ev
+from ...records.measurements.checks import Race, RacedService, RacingWrite
 from ...text.secret_values import REMOVED
-from .events import WrongReplyEvent
 from .fields import FieldDifference, describe, visible_variables
 from .reply_checks import MAX_EXAMPLES
 from .writer import RPCS
@@ -49,29 +50,34 @@ class WrongReply(t.NamedTuple):
             return f"{self.method} of {self.service.name} {result}"
         return f"After {self.last_write} of {self.service.name}, {self.method} {result}"
 
-    def event(self) -> WrongReplyEvent:
-        is_found = self.record is not None
-        return WrongReplyEvent(self.at, self.service.name, self.method, self.contradiction.differences, found=is_found)
+    def event(self) -> ev.WrongReply:
+        return ev.WrongReply(
+            at=self.at,
+            name=self.service.name,
+            method=self.method,
+            differences=self.contradiction.differences,
+            container="",
+            found=self.record is not None,
+        )
 
-    def race_example(self) -> dict[str, object]:
-        """Return the two writes that overlapped, with times in ms since the first was sent, and the record."""
+    def race_example(self) -> Race:
         writes = sorted(self.contradiction.race or (), key=lambda write: write.sent)
         rows = [
-            {
-                "kind": write.kind,
-                "fields": write.fields,
-                "outcome": write.outcome,
-                "sent": round(1e3 * (write.sent - writes[0].sent), 1),
-                "answered": round(1e3 * (write.answered - writes[0].sent), 1),
-            }
+            RacingWrite(
+                kind=write.kind,
+                fields=write.fields,
+                outcome=write.outcome,
+                sent=round(1e3 * (write.sent - writes[0].sent), 1),
+                answered=round(1e3 * (write.answered - writes[0].sent), 1),
+            )
             for write in writes
         ]
         record = None
         if self.record:
             visible = visible_variables(self.record.name)
             env = {key: value if key in visible else REMOVED for key, value in sorted(self.record.env.items())}
-            record = {"image": self.record.image, "env": env}
-        return {"service": self.service.name, "writes": rows, "record": record}
+            record = RacedService(image=self.record.image, env=env)
+        return Race(service=self.service.name, writes=rows, record=record)
 
 
 class Readings:

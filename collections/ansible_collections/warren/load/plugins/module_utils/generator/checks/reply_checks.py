@@ -6,7 +6,7 @@
     checks = ReplyChecks(cluster, manager, reporter)
     recording = await open_loop(call, ...)  # calls of the lean client; the engine keeps their replies
     await checks.apply(recording)  # before any statistics: marks the calls with wrong replies
-    measurements["replies"] = checks.summary()
+    result.replies = checks.summary()
 
 Replies are checked in two ways. First, they must have only records that the ledger allows.
 Second, an item that appears in an earlier and a later list reply must appear in every one in between, because ids are
@@ -15,6 +15,7 @@ never reused. A write that was in flight during a call may or may not show in it
 
 from __future__ import annotations
 
+import copy
 import math
 import typing as t
 from collections import Counter
@@ -23,20 +24,21 @@ from ...api import call_times
 from ...api.client import decode_reply
 from ...api.errors import WRONG_REPLY, ErrorText, WarrenError
 from ...api.schema import METHODS, message
+from ...records.events import WrongReply
+from ...records.measurements.checks import Replies
 from ...text.units import pluralize
 from ..engine.fault_marks import read_episodes
 from ..engine.recording import WRONG_REPLY_PREFIX
 from ..polling.confirmed_lists import is_revivable, must_stay
 from . import lost_writes
-from .events import WrongReplyEvent
-from .fields import FieldDifference, describe, differences
+from .fields import FieldDifference, Fields, describe, differences
 from .ledger import Ledger
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from ...api.cluster import Cluster
-    from ...records.messages import ServiceRecord
+    from ...records.messages import ContainerRecord, HasId, NodeRecord, ServiceRecord
     from ..engine.recording import Recording
     from ..engine.reply_store import StoredReply
     from ..engine.reporter import Reporter
@@ -55,28 +57,18 @@ LISTS = {
 }
 
 
-class ReplySummary(t.TypedDict):
-    """How many replies were checked, and how many were wrong (None if none were checked)."""
-
-    answered: int
-    checked: int
-    wrong: int | None
-    lag_allowed: float | None
-    examples: list[str]
-
-
-def merge_summaries(first: ReplySummary | None, second: ReplySummary) -> ReplySummary:
+def merge_summaries(first: Replies | None, second: Replies) -> Replies:
     """Merge two reply summaries by adding up their counts. ``first`` may be None."""
     if first is None:
         return second
-    checked = first["checked"] + second["checked"]
-    return {
-        "answered": first["answered"] + second["answered"],
-        "checked": checked,
-        "wrong": (first["wrong"] or 0) + (second["wrong"] or 0) if checked else None,
-        "lag_allowed": second["lag_allowed"],
-        "examples": [*first["examples"], *second["examples"]][:MAX_EXAMPLES],
-    }
+    checked = (first.checked or 0) + (second.checked or 0)
+    return Replies(
+        answered=(first.answered or 0) + (second.answered or 0),
+        checked=checked,
+        wrong=(first.wrong or 0) + (second.wrong or 0) if checked else None,
+        lag_allowed=second.lag_allowed,
+        examples=[*first.examples, *second.examples][:MAX_EXAMPLES],
+    )
 
 
 class ReplyDefect(t.NamedTuple):
@@ -90,7 +82,7 @@ class ReplyDefect(t.NamedTuple):
     after: float = -math.inf
     before: float = math.inf
     revived: str = ""  # the id of a retired record that came back, which does not make the reply wrong
-    event: WrongReplyEvent | None = None
+    event: WrongReply | None = None
 
 
 class ReplyTally:
@@ -101,7 +93,7 @@ class ReplyTally:
         self._wrong_by_kind = Counter[str]()
         self._examples: dict[str, str] = {}
         self._lag = 0.0
-        self.events: list[WrongReplyEvent] = []  # of the examples that are not yet in the journal
+        self.events: list[WrongReply] = []  # of the examples that are not yet in the journal
 
     def check(self, recording: Recording, ledger: Ledger, lag: float) -> None:
         """Mark calls that got a wrong reply as failed. The manager may trail the leader by up to ``lag`` seconds."""
@@ -127,17 +119,19 @@ class ReplyTally:
         if kind not in self._examples:
             self._examples[kind] = f"{method} {defect.detail}"
             if defect.event:
-                self.events.append(defect.event._replace(at=answered, method=method))
+                event = copy.copy(defect.event)  # several kinds of call may share the defect
+                event.at, event.method = answered, method
+                self.events.append(event)
 
-    def summary(self) -> ReplySummary:
+    def summary(self) -> Replies:
         """Return the ``replies`` section of a phase's measurements. ``wrong`` is None if no reply was checked."""
-        return {
-            "answered": self._answered,
-            "checked": self._checked,
-            "wrong": self._wrong_by_kind.total() if self._checked else None,
-            "lag_allowed": self._lag if math.isfinite(self._lag) else None,
-            "examples": [self._examples[kind] for kind, _count in self._wrong_by_kind.most_common(MAX_EXAMPLES)],
-        }
+        return Replies(
+            answered=self._answered,
+            checked=self._checked,
+            wrong=self._wrong_by_kind.total() if self._checked else None,
+            lag_allowed=self._lag if math.isfinite(self._lag) else None,
+            examples=[self._examples[kind] for kind, _count in self._wrong_by_kind.most_common(MAX_EXAMPLES)],
+        )
 
 
 class ReplyChecks(ReplyTally):
@@ -177,7 +171,7 @@ class ReplyChecks(ReplyTally):
             lag = await self._allowed_lag()
         self.check(recording, ledger, math.inf if manager_faults and lag else lag)
         while self.events:
-            self.events.pop(0).write(self._reporter)
+            self._reporter.event(self.events.pop(0))
 
     async def _allowed_lag(self) -> float:
         """Return how many seconds this manager may trail the leader."""
@@ -259,7 +253,7 @@ class _ListChecks:
         self._purged: set[str] = set()
         self._interned: dict[str, str] = {}  # interns the item keys, so that the replies share one copy of each string
 
-    def add(self, reply: StoredReply, items: Sequence[object], defects: list[ReplyDefect]) -> None:
+    def add(self, reply: StoredReply, items: Sequence[HasId], defects: list[ReplyDefect]) -> None:
         """Remember which items a reply lists, and the defects found in it so far."""
         keys: set[str] = set()
         for item in items:
@@ -305,14 +299,15 @@ class _ListChecks:
                 yield ReplyDefect(f"lacks a {noun}", detail, since, until, revived)
 
 
-def _key(method: str, item: t.Any) -> str:
+def _key(method: str, item: HasId) -> str:
     """Return a key that identifies a listed item and is never reused.
 
     A node's key includes its creation time, because a node can register again under the same id.
     """
     if method == "ListNodes":
-        return f"{item.id} {item.created_at.seconds}.{item.created_at.nanos}"
-    return str(item.id)
+        created = t.cast("NodeRecord", item).created_at
+        return f"{item.id} {created.seconds}.{created.nanos}"
+    return item.id
 
 
 class _RecordChecks:
@@ -323,14 +318,14 @@ class _RecordChecks:
         self._lag = lag
         self._defects_by_record: dict[bytes, list[ReplyDefect]] = {}  # most records are the same in many replies
 
-    def of_list(self, method: str, items: Sequence[t.Any]) -> Iterator[ReplyDefect]:
+    def of_list(self, method: str, items: Sequence[HasId]) -> Iterator[ReplyDefect]:
         noun, id_counts = LISTS[method], Counter(item.id for item in items)
         for item_id, count in id_counts.items():
             if count > 1:
                 repeated = f"the {noun} {item_id}" if item_id else f"a {noun} without an id"
                 yield ReplyDefect(f"repeats a {noun}", f"returned {repeated} {count} times in a list of {len(items)}")
         if method == "ListContainers":
-            yield from filter(None, map(self._of_container, items))
+            yield from filter(None, map(self._of_container, t.cast("Sequence[ContainerRecord]", items)))
         if method != "ListServices":
             return
         for service in self._ledger.services.values():
@@ -338,7 +333,7 @@ class _RecordChecks:
                 detail = f"returned {pluralize(len(items), 'service')} without {service.name}, which was acknowledged"
                 after, before = service.create.applied + self._lag, service.delete_sent - CLOCK_SLACK
                 yield ReplyDefect("lacks a service", detail, after, before, event=_event(service, found=False))
-        for item in items:
+        for item in t.cast("Sequence[ServiceRecord]", items):
             yield from self._of_service(item)
 
     def of_single(self, reply: StoredReply, item: ServiceRecord) -> list[ReplyDefect]:
@@ -353,11 +348,11 @@ class _RecordChecks:
             ]
         return self._of_service(item)
 
-    def _of_container(self, item: t.Any) -> ReplyDefect | None:
+    def _of_container(self, item: ContainerRecord) -> ReplyDefect | None:
         service = self._ledger.services.get(item.service_id)
         if service is None:
             return None
-        expected = {"service_name": service.name}
+        expected: Fields = {"service_name": service.name}
         if not service.may_have_had(item, "image"):
             expected["image"] = service.fields_at(math.inf)["image"]
         if wrong := list(differences(item, expected)):
@@ -365,7 +360,7 @@ class _RecordChecks:
             return ReplyDefect(f"has a wrong {wrong[0].field} field", detail, event=_event(service, wrong, item.id))
         return None
 
-    def _of_service(self, item: t.Any) -> list[ReplyDefect]:
+    def _of_service(self, item: ServiceRecord) -> list[ReplyDefect]:
         key = item.SerializeToString()
         if key not in self._defects_by_record:
             namesake = self._ledger.by_name.get(item.name)
@@ -395,5 +390,5 @@ class _RecordChecks:
 
 def _event(
     service: WrittenService, wrong: Sequence[FieldDifference] = (), container: str = "", *, found: bool = True
-) -> WrongReplyEvent:
-    return WrongReplyEvent(0.0, service.name, "", wrong, container, found)
+) -> WrongReply:
+    return WrongReply(at=0.0, name=service.name, method="", differences=wrong, container=container, found=found)

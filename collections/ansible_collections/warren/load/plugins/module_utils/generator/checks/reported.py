@@ -18,6 +18,7 @@ from .container_history import RunHistory
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
+    from ...records.events import Event
     from ...records.messages import ContainerRecord
 
 
@@ -31,7 +32,7 @@ class Reported(t.TypedDict):
 
 
 def running_until(
-    events: Sequence[dict[str, t.Any]], records: Iterable[ContainerRecord], polled_at: float, *, hollow: bool
+    events: Sequence[Event], records: Iterable[ContainerRecord], polled_at: float, *, hollow: bool
 ) -> Reported:
     """Return when Warren last reported each container as running, and when the run silenced each of their nodes.
 

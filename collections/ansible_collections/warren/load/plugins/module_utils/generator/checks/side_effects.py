@@ -17,9 +17,10 @@ import typing as t
 from collections import defaultdict
 
 from ...api.errors import WarrenError
+from ...records.events import Compared, Event
+from ...records.measurements.checks import Harm, SideEffects
 from ..polling.retries import Retries
 from .container_history import RunHistory
-from .events import COMPARED
 from .fields import FieldDifference, differences, fields_of
 from .invariants import MOST_EXAMPLES, extra_containers, indexes
 from .ledger import Ledger
@@ -36,24 +37,6 @@ if t.TYPE_CHECKING:
 
 _TIMESTAMPS = ("created_at", "updated_at")
 MAX_PROMPTING_PHASES = 2  # containers that change during more kinds of step than this would change without any
-
-
-class Harm(t.TypedDict):
-    """What happened to one service during a step, beyond what the step asked for."""
-
-    service: str
-    written: bool  # whether the step wrote to this service
-    gone: bool
-    fields: list[str]
-    stopped: int
-    added: int
-
-
-class SideEffects(t.TypedDict):
-    harmed: int
-    examples: list[Harm]
-    phase: str
-    prompted: list[int]  # the indexes of the harmed services, without those whose containers change by themselves
 
 
 class Baseline:
@@ -81,8 +64,11 @@ class Baseline:
             elif fields := self._unwritten_changes(known[old.id], old, current_by_id[old.id]):
                 altered[old.id] = fields
                 values[old.id] = list(differences(current_by_id[old.id], fields_of(old, fields)))
-        changes = {"altered": altered, "values": values, "gone": gone}
-        reporter.event(COMPARED, step=reporter.step, since=self.since, ids=self._written, **changes)
+        reporter.event(
+            Compared(
+                step=reporter.step, since=self.since, ids=self._written, altered=altered, values_=values, gone=gone
+            )
+        )
 
     def _unwritten_changes(self, service: WrittenService, old: ServiceRecord, new: ServiceRecord) -> list[str]:
         """Fields that were unset are ignored, except env, as Warren may fill them in."""
@@ -91,39 +77,35 @@ class Baseline:
         return [name for name in changed if all(write.answered < self.since for write in service.writes_of(name))]
 
 
-def by_step(events: Sequence[Mapping[str, t.Any]], nodes: Collection[str] | None) -> dict[str, SideEffects]:
+def by_step(events: Sequence[Event], nodes: Collection[str] | None) -> dict[str, SideEffects]:
     """Return the side effects of each step that compared the services. ``nodes`` is as for RunHistory."""
-    steps = [event for event in events if event["event"] == COMPARED]
+    steps = [event for event in events if isinstance(event, Compared)]
     if not steps:
         return {}
     history = RunHistory(events, nodes)
-    harms = {step["step"]: sorted(_harms(history, step), key=lambda harm: harm["written"]) for step in steps}
+    harms = {step.step: sorted(_harms(history, step), key=lambda harm: harm.written) for step in steps}
     restless = _restless_services(history, steps, harms)
     effects: dict[str, SideEffects] = {}
     for step in steps:
-        rows = harms[step["step"]]
-        prompted = (
-            harm["service"] for harm in rows if harm["gone"] or harm["fields"] or harm["service"] not in restless
+        rows = harms[step.step]
+        prompted = (harm.service for harm in rows if harm.gone or harm.fields or harm.service not in restless)
+        effects[step.step] = SideEffects(
+            harmed=len(rows),
+            examples=rows[:MOST_EXAMPLES],
+            phase=step.phase,
+            prompted=indexes(prompted),
         )
-        effects[step["step"]] = {
-            "harmed": len(rows),
-            "examples": rows[:MOST_EXAMPLES],
-            "phase": step.get("phase", ""),
-            "prompted": indexes(prompted),
-        }
     return effects
 
 
-def _restless_services(
-    history: RunHistory, steps: Sequence[Mapping[str, t.Any]], harms: Mapping[str, list[Harm]]
-) -> set[str]:
+def _restless_services(history: RunHistory, steps: Sequence[Compared], harms: Mapping[str, list[Harm]]) -> set[str]:
     """Return the names of the services whose containers changed before the first step, or whatever the step."""
     phases: dict[str, set[str]] = defaultdict(set)
     for step in steps:
-        for harm in harms[step["step"]]:
-            phases[harm["service"]].add(step.get("phase", ""))
+        for harm in harms[step.step]:
+            phases[harm.service].add(step.phase)
     restless = {name for name, harming in phases.items() if len(harming) > MAX_PROMPTING_PHASES}
-    first_step = min(step["since"] for step in steps)
+    first_step = min(step.since for step in steps)
     for service in history.services.values():
         earlier = dataclasses.replace(
             service, containers=[container for container in service.containers if container.came < first_step]
@@ -136,11 +118,11 @@ def _restless_services(
     return restless
 
 
-def _harms(history: RunHistory, step: Mapping[str, t.Any]) -> Iterator[Harm]:
+def _harms(history: RunHistory, step: Compared) -> Iterator[Harm]:
     def is_during_step(moment: float | None) -> bool:
-        return moment is not None and step["since"] <= moment <= step["t"]
+        return moment is not None and step.since <= moment <= step.t
 
-    written_ids, gone_ids = set(step["ids"]), set(step["gone"])
+    written_ids, gone_ids = set(step.ids), set(step.gone)
     for service in history.services.values():
         if service.failing:
             continue
@@ -153,9 +135,9 @@ def _harms(history: RunHistory, step: Mapping[str, t.Any]) -> Iterator[Harm]:
             service=service.name,
             written=service.id in written_ids,
             gone=service.id in gone_ids,
-            fields=step["altered"].get(service.id, []),
+            fields=step.altered.get(service.id, []),
             stopped=sum(is_during_step(container.ended) for container in stops),
             added=min(extra, unexcused_arrivals),
         )
-        if harm["gone"] or harm["fields"] or harm["stopped"] or harm["added"]:
+        if harm.gone or harm.fields or harm.stopped or harm.added:
             yield harm

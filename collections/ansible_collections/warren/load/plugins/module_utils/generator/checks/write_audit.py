@@ -15,6 +15,7 @@ import math
 import typing as t
 from collections import Counter, defaultdict
 
+from ...records.measurements.faults import AuditWritesResult, Canaries
 from ...text.units import pluralize, truncate_list
 from .writes import ACKNOWLEDGED, AMBIGUOUS, REFUSED, WrittenService
 
@@ -88,36 +89,56 @@ def _findings(service: WrittenService, ids: list[str], retry_delay: float) -> It
         yield "resent_doubled" if create.retried and waited_to_retry else "doubled"
 
 
-def of_canaries(canaries: Collection[WrittenService], outcome: WriteAudit | None) -> dict[str, object]:
+def of_canaries(canaries: Collection[WrittenService], outcome: WriteAudit | None) -> Canaries:
     """Return the measurements of the canaries around a fault. Without ``outcome``, only count their writes."""
     creates = Counter(canary.create.outcome for canary in canaries)
-    counts: dict[str, object] = {name: creates[name] for name in (ACKNOWLEDGED, REFUSED, AMBIGUOUS)}
-    counts["deletes"] = sum(canary.deleted < math.inf for canary in canaries)
+    counts = Canaries(
+        acknowledged=creates[ACKNOWLEDGED],
+        refused=creates[REFUSED],
+        ambiguous=creates[AMBIGUOUS],
+        deletes=sum(canary.deleted < math.inf for canary in canaries),
+    )
     if outcome is None:
         return counts
-    counts["lost_by"] = dict(Counter(canary.create.manager for canary in canaries if canary.name in outcome.lost))
     undeleted = (canary for canary in canaries if canary.name in outcome.undeleted)
-    counts["undeleted_by"] = dict(Counter(canary.writes[-1].manager for canary in undeleted))
     measured = measurements(outcome)
-    return counts | {
-        name: measured[name] for name in ("lost", "undeleted", "doubled", "resurrected", "broken", "examples")
-    }
+    return counts | Canaries(
+        lost_by=dict(Counter(canary.create.manager for canary in canaries if canary.name in outcome.lost)),
+        undeleted_by=dict(Counter(canary.writes[-1].manager for canary in undeleted)),
+        lost=measured.lost,
+        undeleted=measured.undeleted,
+        doubled=measured.doubled,
+        resurrected=measured.resurrected,
+        broken=measured.broken,
+        examples=measured.examples,
+    )
 
 
-def measurements(found: WriteAudit) -> dict[str, t.Any]:
+def measurements(found: WriteAudit) -> AuditWritesResult:
     """Summarise a write audit for the results file: counts, and example service names for each kind of defect."""
-    defects = {name: getattr(found, name) for name in ("lost", "undeleted", "doubled", "resurrected", "unasked")}
-    names_by_kind = {**defects, "resent_doubled": found.resent_doubled}
-    return {
-        "acknowledged": found.acknowledged,
-        "refused": found.refused,
-        "ambiguous": found.ambiguous,
-        "ambiguous_present": found.ambiguous_present,
-        "ambiguous_absent": found.ambiguous_absent,
-        **{name: len(names) for name, names in names_by_kind.items()},
-        "broken": sum(len(names) for names in defects.values()),
-        "examples": {name: names[:SHOWN] for name, names in names_by_kind.items() if names},
+    defects = {
+        "lost": found.lost,
+        "undeleted": found.undeleted,
+        "doubled": found.doubled,
+        "resurrected": found.resurrected,
+        "unasked": found.unasked,
     }
+    names_by_kind = {**defects, "resent_doubled": found.resent_doubled}
+    return AuditWritesResult(
+        acknowledged=found.acknowledged,
+        refused=found.refused,
+        ambiguous=found.ambiguous,
+        ambiguous_present=found.ambiguous_present,
+        ambiguous_absent=found.ambiguous_absent,
+        lost=len(found.lost),
+        undeleted=len(found.undeleted),
+        doubled=len(found.doubled),
+        resurrected=len(found.resurrected),
+        unasked=len(found.unasked),
+        resent_doubled=len(found.resent_doubled),
+        broken=sum(len(names) for names in defects.values()),
+        examples={name: names[:SHOWN] for name, names in names_by_kind.items() if names},
+    )
 
 
 def sentences(found: WriteAudit) -> list[str]:

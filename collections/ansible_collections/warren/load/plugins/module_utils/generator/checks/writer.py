@@ -11,7 +11,8 @@ import typing as t
 
 from ...api.errors import AlreadyExists, NotFound, WarrenError, outcome_is_unknown
 from ...api.schema import METHODS, message
-from .events import ANSWER, WRITE
+from ...records.events import Event, WriteAnswered, WriteSent
+from ...records.record import ABSENT
 from .ledger import Ledger
 from .writes import ACKNOWLEDGED, AMBIGUOUS, CREATE, DELETE, REFUSED, UPDATE
 
@@ -64,15 +65,16 @@ class Writer:
         """Enter a write that is about to be sent, and return its key for end()."""
         key = secrets.token_hex(6)
         step = self._reporter.step
-        self._enter(WRITE, key=key, step=step, kind=kind, name=name, id=service_id, manager=manager, fields=fields)
+        self._enter(WriteSent(key=key, step=step, kind=kind, name=name, id=service_id, manager=manager, fields=fields))
         return key
 
-    def end(self, key: str, outcome: str, service_id: str = "", **details: str) -> None:
-        self._enter(ANSWER, key=key, outcome=outcome, id=service_id, **details)
+    def end(self, key: str, outcome: str, service_id: str = "", error: str | None = None) -> None:
+        self._enter(WriteAnswered(key=key, outcome=outcome, id=service_id, error=ABSENT if error is None else error))
 
-    def _enter(self, event: str, **details: object) -> None:
-        self._reporter.event(event, **details)
-        self.ledger.apply({"event": event, "t": self.now(), **details})
+    def _enter(self, event: Event) -> None:
+        self._reporter.event(event)
+        event.t = self.now()
+        self.ledger.apply(event)
 
 
 def outcome_of(kind: str, error: WarrenError) -> str:

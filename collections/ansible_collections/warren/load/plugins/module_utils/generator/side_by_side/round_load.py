@@ -19,6 +19,7 @@ from ...api.errors import WarrenError
 from ...api.schema import message
 from ...api.timers import HEARTBEAT
 from ...records.journal import BEGINS
+from ...records.measurements.checks import ReadBack
 from ..checks import lost_writes, read_back
 from ..checks.final_checks import FinalChecks
 from ..checks.reply_checks import ReplyChecks
@@ -62,7 +63,7 @@ class EqualLoad:
         # The other reads get only a few calls, because a comparison has many rounds and little time.
         self._checks = {side.name: FinalChecks(side.cluster, side.reporter, 0) for side in self._sides}
         self._commits: dict[str, Tree] = {}
-        self._read_back: dict[str, read_back.Summary] = {}
+        self._read_back: dict[str, ReadBack] = {}
         self._times: dict[str, call_times.CallTimes] = {}
 
     @contextlib.contextmanager

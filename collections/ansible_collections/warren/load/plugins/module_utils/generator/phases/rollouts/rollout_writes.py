@@ -88,7 +88,7 @@ class RolloutWrites:
             if reply.service.id in latest and len(latest[reply.service.id].writes) == len(reply.service.writes)
         ]
         for reply in readings.typical(wrong):
-            reply.event().write(self._reporter)
+            self._reporter.event(reply.event())
         for _reply in wrong:  # the replies differ only in their service, so one describes all
             call_times.current().add_wrong("GetService", wrong[0].text())
 
