@@ -44,6 +44,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.phases.timing import S
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster.topology import SCALES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import latency_plan
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
+from ansible_collections.warren.load.tests.support.journals import events_of
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 from .concurrent_reads import reads
@@ -290,7 +291,7 @@ def _writes(world: World, scale: str, source: random.Random) -> Document:
     hit = source.sample(names, world.lost + world.doubled)
     gone, twice = hit[: world.lost], hit[world.lost :]
     there = [(name, name) for name in names if name not in gone] + [(name, f"{name}-again") for name in twice]
-    return write_audit.measurements(write_audit.compare(Ledger(events).by_name.values(), there, 10.0))
+    return write_audit.measurements(write_audit.compare(Ledger(events_of(events)).by_name.values(), there, 10.0))
 
 
 def _leaks(world: World, source: random.Random) -> Document:

@@ -23,6 +23,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.measure.calls import r
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster.topology import SCALES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import latency_plan
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
+from ansible_collections.warren.load.tests.support.journals import events_of
 
 from .worlds import RUN_ID, rows
 
@@ -57,7 +58,7 @@ class Lists:
             recording.replies.keep(index, t.cast("t.Any", types.SimpleNamespace(request=REQUEST, reply=reply)))
         checks = ReplyTally()
         events = sorted(_journal(lives, source), key=lambda event: event["t"])
-        checks.check(recording, Ledger(events), FOLLOWER_LAG if self.follower else 0.0)
+        checks.check(recording, Ledger(events_of(events)), FOLLOWER_LAG if self.follower else 0.0)
         measurements = {"replies": replies.reply_totals([{"measurements": {"replies": checks.summary()}}])}
         return {row["id"]: row["verdict"] for row in judge(measurements, {}, rows(), scale=scale)["judgements"]}, []
 

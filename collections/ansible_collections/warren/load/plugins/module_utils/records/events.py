@@ -72,7 +72,7 @@ class LoadOptions(Record):
 class LoadBegins(Begins):
     """What the reader yields when one of the CREATING_PHASES begins."""
 
-    options: LoadOptions
+    options: LoadOptions = dataclasses.field()  # without a default, unlike the field that it overrides
 
     def is_sound(self) -> bool:
         options, kinds = self.options, self.options.kinds
@@ -108,7 +108,7 @@ class CreateOutcome(Event):
 
 
 class Created(CreateOutcome, tag="created"):
-    id: str
+    id: str = dataclasses.field()
 
 
 class Found(Created, tag="found"):
@@ -124,7 +124,7 @@ class CreateAmbiguous(CreateOutcome, tag="ambiguous"):
 
 
 class Probed(CreateOutcome, tag="probed"):
-    id: str
+    id: str = dataclasses.field()
 
 
 CREATE_OUTCOMES: dict[str, type[CreateOutcome]] = {

@@ -66,6 +66,8 @@ class ServiceRecord(t.Protocol):
     created_at: Timestamp
     updated_at: Timestamp
 
+    def SerializeToString(self) -> bytes: ...  # noqa: N802  # pylint: disable=invalid-name
+
 
 class ContainerRecord(t.Protocol):
     """A Container message: the manager's record of one replica."""

@@ -15,9 +15,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.generator.checks.events import intact
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import error_kinds as kinds
-from ansible_collections.warren.load.plugins.module_utils.records import journal
+from ansible_collections.warren.load.plugins.module_utils.records import journal, journal_migration
+from ansible_collections.warren.load.plugins.module_utils.records.journal import intact
 from ansible_collections.warren.load.plugins.module_utils.text.secret_values import REMOVED
 from ansible_collections.warren.load.plugins.plugin_utils.qualify.migration import migrate_part
 from ansible_collections.warren.load.plugins.plugin_utils.qualify.rows import LEAKS
@@ -107,9 +107,25 @@ def test_the_omitted_entries_of_a_history_follow_its_first_one():
     assert history_of(dict(kill), kill | {"edge": "end"}, dict(audit), omitted=7) == expected
 
 
+@pytest.mark.parametrize(
+    "path", sorted(UNPACKED.rglob("journal.jsonl")), ids=lambda path: str(path.relative_to(UNPACKED))
+)
+def test_no_event_of_a_release_counts_as_damaged(path):
+    damaged = []
+    assert list(journal.read(path, damaged.append))
+    assert damaged == []
+
+
+def test_a_hold_s_kinds_in_a_string_become_a_list_without_values():
+    kinds = json.dumps([{"image": "i", "replicas": 1, "env": {"KEY": "private"}, "command": ["private"]}])
+    line = {"t": 1, "phase": "hold", "event": "phase-begins", "options": {"image": "i", "replicas": 1, "kinds": kinds}}
+    (event,) = intact(journal_migration.migrate([line]))
+    assert [(kind.env, kind.command) for kind in event.options.kinds] == [(["KEY"], [REMOVED])]
+
+
 def test_a_wrong_name_loses_the_fields_of_the_other_service():
     reply = {"at": 1.0, "method": "GetService", "differences": [["name", "'b'", "'a'"], ["replicas", "2", "1"]]}
-    (event,) = journal.migrate([reply | {"event": "wrong-reply"}])
+    (event,) = journal_migration.migrate([reply | {"event": "wrong-reply"}])
     assert event["differences"] == [["name", "'b'", "'a'"]]
     assert history_of(reply | {"kind": "reply"}) == ["GetService returned name 'b' instead of 'a'"]
 
@@ -148,7 +164,6 @@ def test_the_canaries_of_0_8_become_writes_and_answers():
         list(journal.read(path)),
         read_json(path.parents[1] / "results.json")["measurements"]["audit_writes"],
     )
-    assert list(intact(events)) == events
     keys = [[event["key"] for event in events if event["event"] == kind] for kind in ("write", "answer")]
     assert sorted(keys[0]) == sorted(keys[1])
     outcomes = [event["outcome"] for event in events if event["event"] == "answer"]
@@ -157,13 +172,12 @@ def test_the_canaries_of_0_8_become_writes_and_answers():
 
 
 def test_a_damaged_canary_is_no_intact_write():
-    assert list(intact(journal.migrate([{"t": 1, "event": "canary", "name": []}]))) == []
+    assert list(intact(journal_migration.migrate([{"t": 1, "event": "canary", "name": []}]))) == []
 
 
 def test_the_journal_of_0_8_gets_a_rollout_s_writes_and_loses_the_words_of_commands():
     path = UNPACKED / "88da1aad/resized/journal.jsonl"
     events, stored = list(journal.read(path)), lines_of(path)
-    assert list(intact(events)) == events
     (rollout,) = (event for event in stored if event["event"] == "rollout")
     writes = {event["id"]: event["fields"] for event in events if event["event"] == "write"}
     assert writes == {service: {"replicas": None, "image": None, "env": None} for service in rollout["replicas"]}

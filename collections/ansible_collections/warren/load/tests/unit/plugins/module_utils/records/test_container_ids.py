@@ -7,6 +7,7 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reporter import Reporter
+from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 from ansible_collections.warren.load.plugins.module_utils.records import journal
 from ansible_collections.warren.load.plugins.module_utils.records.container_ids import (
     ContainerRecorder,
@@ -25,20 +26,20 @@ def test_a_journal_knows_every_container_once(tmp_path):
     for phase, seen in (("await", ["a"]), ("cleanup", ["a", "b"])):
         with Reporter(folder, phase, None) as reporter:
             if phase == "await":
-                reporter.event("create", service="first")
-                reporter.event("created", service="first", id="s1")
+                reporter.event(ev.CreateSent(service="first", replicas=2))
+                reporter.event(ev.Created(service="first", id="s1"))
             roll = ContainerRecorder(reporter)
             for _look in range(2):
                 roll.take([record(container, "s1") for container in seen])
             if phase == "cleanup":
-                reporter.event("delete", ids=["s1", "s2"])
+                reporter.event(ev.DeleteSent(ids=["s1", "s2"]))
     events = list(journal.read(folder / "journal.jsonl"))
     times = {event["event"]: event["t"] for event in events}
     assert [event["of"] for event in events if event["event"] == "containers"] == [{"s1": ["a"]}, {"s1": ["b"]}]
     assert service_histories(events) == [
         {
             "id": "s1",
-            "replicas": None,
+            "replicas": 2,
             "running": [],
             "sent": times["create"],
             "deleted": times["delete"],

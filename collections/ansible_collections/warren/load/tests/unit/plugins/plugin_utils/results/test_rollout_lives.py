@@ -9,6 +9,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.generator.polling.record_watch import container_times
 from ansible_collections.warren.load.plugins.module_utils.records.container_ids import service_histories
+from ansible_collections.warren.load.tests.support.journals import events_of
 
 from ..measure.containers.test_container_lives import containers_of
 
@@ -46,7 +47,7 @@ LIVES = {"a": (13.0, 44.0), "b": (13.0, 44.0), "c": (33.0, 53.0), "d": (54.0, No
 @pytest.mark.parametrize("watched", [True, False])
 @pytest.mark.parametrize("dies", [True, False])
 def test_only_a_death_counts(watched, dies):
-    events = EVENTS + ([counts(75.0, 0, "d")] if dies else [])
+    events = events_of({"t": 10.0} | line for line in EVENTS + ([counts(75.0, 0, "d")] if dies else []))
     lives = LIVES | ({"d": (54.0, 70.0)} if dies else {})
     watch = {"lives": [[name, *life, 0, False] for name, life in lives.items()], "silent": [], "image_at_hand": True}
     seen = [{"item": {"host": "w"}, "containerd": watch | {"since": 1.0, "until": None}}] if watched else []

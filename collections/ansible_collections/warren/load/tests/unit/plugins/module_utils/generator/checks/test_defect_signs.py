@@ -8,8 +8,8 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.generator.checks.defect_signs import commands, first_placement
-from ansible_collections.warren.load.plugins.module_utils.records.journal import BEGINS
 from ansible_collections.warren.load.plugins.module_utils.records.run_names import service_name
+from ansible_collections.warren.load.tests.support.journals import events_of
 
 RUN = "20261123-120102-4f1a"
 
@@ -32,11 +32,13 @@ def service(number, nodes, replicas=2, mode="replicated"):
         pytest.param([*service(2, "bb"), *service(3, "bb"), *service(4, "bb")], (4, 1, 8, 2), id="a lost node"),
         pytest.param([*service(2, "aabb")], (2, 0, 4, 1), id="a scale-up"),
         pytest.param([*service(2, "ab", mode="global")], (1, 0, 2, 1), id="global"),
-        pytest.param([{"event": BEGINS, "phase": "recovery", "t": 15.0}, *service(2, "bb")], (1, 0, 2, 1), id="fault"),
+        pytest.param(
+            [{"event": "phase-begins", "phase": "recovery", "t": 15.0}, *service(2, "bb")], (1, 0, 2, 1), id="fault"
+        ),
     ],
 )
 def test_only_the_first_replicas_show_the_placement(later, counts):
-    found = first_placement([*service(1, "aa"), *later], [], {})["placement"]
+    found = first_placement(events_of([*service(1, "aa"), *later]), [], {})["placement"]
     assert (found["services"], found["spread"], found["containers"], found["nodes"]) == counts
 
 
@@ -53,7 +55,7 @@ def test_only_the_first_replicas_show_the_placement(later, counts):
 def test_a_smaller_or_busier_worker_is_left_out(resources, foreign, equal):
     usual = {"cpu_cores": 4, "memory_bytes": 8}
     workers = [message("Node")(id="a", resources=usual), message("Node")(id="b", resources=usual | resources)]
-    found = first_placement([*service(1, "aa"), *service(2, "ab")], workers, foreign)
+    found = first_placement(events_of([*service(1, "aa"), *service(2, "ab")]), workers, foreign)
     assert (found["first_replicas"], found["placement"]["unequal"]) == (
         ({"a": 3, "b": 1}, 0) if equal else ({"a": 3}, 1)
     )
@@ -65,7 +67,7 @@ def test_a_smaller_or_busier_worker_is_left_out(resources, foreign, equal):
 )
 def test_a_command_is_dropped_if_no_reply_has_it(sent, stored, in_record, dropped):
     options = {"image": "i", "replicas": 1, "kinds": [{"image": "i", "replicas": 1, "command": sent}]}
-    events = [{"event": BEGINS, "phase": "create", "t": 0.0, "options": options}, *service(1, "a")]
+    events = [{"event": "phase-begins", "phase": "create", "t": 0.0, "options": options}, *service(1, "a")]
     records = [message("Container")(service_id="s1", command=in_record)]
-    found = commands(events, [message("Service")(id="s1", command=stored)], records)
+    found = commands(events_of(events), [message("Service")(id="s1", command=stored)], records)
     assert found == {"sent": len(sent), "dropped": dropped}

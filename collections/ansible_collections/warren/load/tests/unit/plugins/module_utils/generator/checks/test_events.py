@@ -8,8 +8,8 @@ import json
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.generator.checks import container_history, ledger
-from ansible_collections.warren.load.plugins.module_utils.generator.checks.events import intact
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import create, hold, settle
+from ansible_collections.warren.load.plugins.module_utils.records.journal import intact
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.generator.phases.conftest import RUN_ID
 
 EVENTS = [
@@ -45,7 +45,7 @@ def test_a_programming_error_is_not_swallowed(monkeypatch, replay, error):
     monkeypatch.setattr(container_history, "ServiceHistory", broken)
     monkeypatch.setattr(ledger, "WrittenService", broken)
     with pytest.raises(error):
-        replay(EVENTS)
+        replay(intact(EVENTS))
 
 
 @pytest.mark.parametrize("replay", REPLAYS)
@@ -55,7 +55,7 @@ def test_the_replay_goes_on_after_any_damaged_field(replay):
         for name in event:
             without = {key: value for key, value in event.items() if key != name}
             for damaged in [without, *({**event, name: junk} for junk in (None, "x", 5, [[]], {"a": [[]]}))]:
-                assert "b" in replay([*EVENTS[:place], damaged, *EVENTS[place + 1 :], *LATER]).services
+                assert "b" in replay(intact([*EVENTS[:place], damaged, *EVENTS[place + 1 :], *LATER])).services
 
 
 def test_a_damaged_event_counts_as_missing_evidence(run_phase, tmp_path):

@@ -15,6 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.checks impor
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import await_containers, cleanup, create
 from ansible_collections.warren.load.plugins.module_utils.generator.polling.record_watch import Changes
+from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 from ansible_collections.warren.load.plugins.module_utils.records import journal
 from ansible_collections.warren.load.plugins.module_utils.records.run_names import failing_name
 from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.invariants import describe_reply_limit
@@ -27,8 +28,8 @@ LIFE = 15  # seconds from one replacement to the next
 def measure(folder, seconds, kept_for):
     """Poll one replica that fails every LIFE seconds. Warren keeps the nth record for ``kept_for(n)`` seconds."""
     with Reporter(folder, "hold", None) as reporter:
-        reporter.event("create", service=NAME, replicas=1)
-        reporter.event("created", service=NAME, id="s1")
+        reporter.event(ev.CreateSent(service=NAME, replicas=1))
+        reporter.event(ev.Created(service=NAME, id="s1"))
         changes = Changes(reporter)
         for now in range(0, seconds + 1, 5):
             records = [

@@ -11,7 +11,6 @@ import time
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
-from ansible_collections.warren.load.plugins.module_utils.generator.checks.events import KILLED
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import (
     await_containers,
@@ -20,6 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.phases impor
     edits,
     settle,
 )
+from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.generator.phases.conftest import RUN_ID
 
 SETTLE = settle.Options(RUN_ID, 0.01, interval=0.01)
@@ -87,7 +87,7 @@ def test_a_dead_record_is_no_extra_replica(run_phase, cluster, tmp_path, state, 
     run_phase(await_containers, await_containers.Options(RUN_ID, interval=0.02))
     if killed:
         with Reporter(tmp_path, "kill_containers", None) as reporter:
-            reporter.event(KILLED, since=time.time(), ids=[dead.id])
+            reporter.event(ev.Killed(since=time.time(), ids=[dead.id]))
     dead.actual_state = state
     for _replacement in range(replacements):
         cluster.add_container(service, 0.0)

@@ -11,7 +11,6 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import Answer
-from ansible_collections.warren.load.plugins.module_utils.generator.checks.events import KILLED, WRONG_REPLY
 from ansible_collections.warren.load.plugins.module_utils.generator.checks.writer import Writer
 from ansible_collections.warren.load.plugins.module_utils.generator.checks.writes import ACKNOWLEDGED, CREATE
 from ansible_collections.warren.load.plugins.module_utils.generator.engine import loop
@@ -19,10 +18,12 @@ from ansible_collections.warren.load.plugins.module_utils.generator.engine.repor
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import await_containers
 from ansible_collections.warren.load.plugins.module_utils.generator.phases.await_pace import Unplaced
 from ansible_collections.warren.load.plugins.module_utils.generator.polling.record_watch import Changes
+from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 from ansible_collections.warren.load.plugins.module_utils.records import journal
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families import histories
 from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.replay import Replay
 from ansible_collections.warren.load.plugins.plugin_utils.report.history_text import MAX_BRIEF, story
+from ansible_collections.warren.load.tests.support.journals import events_of
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.generator.checks import test_side_effects as steps
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.generator.checks.test_side_effects import (
     IMAGE,
@@ -37,8 +38,8 @@ run_steps = steps.run_steps
 def history_of(objective, folder, measurements, step=""):
     miss = {"id": objective, "objective": objective, "step": step}
     events = list(journal.read(folder / "journal.jsonl"))
-    for kind, moment in ((journal.BEGINS, events[0]["t"]), (journal.ENDED, events[-1]["t"])):
-        events.append({"event": kind, "t": moment, "phase": "await"})
+    for kind, moment in ((ev.Begins, events[0]["t"]), (ev.Ended, events[-1]["t"])):
+        events += events_of([{"event": kind.TAG, "t": moment, "phase": "await"}])
     replay = Replay(events)
     return story(histories.build([miss], measurements, replay, {})[objective])
 
@@ -107,7 +108,7 @@ def test_a_wrong_field_shows_what_the_create_sent(tmp_path):
         fields = {"name": "canary", "image": "a", "replicas": 0, "env": {"CHANGED": "v0", "TOKEN": "secret"}}
         writer.end(writer.begin(CREATE, "canary", fields, ""), ACKNOWLEDGED, "s1")
         wrong = {"name": "canary", "method": "GetService", "differences": [["env.CHANGED", "'v1'", "'v0'"]]}
-        reporter.event(WRONG_REPLY, at=time.time() + 1, container="", found=True, **wrong)
+        reporter.event(ev.WrongReply(at=time.time() + 1, container="", found=True, **wrong))
     assert texts(history_of("wrong-replies", tmp_path, {}).brief) == [
         "we sent CreateService (env CHANGED='v0' TOKEN): acknowledged",
         "GetService returned env.CHANGED 'v1' instead of 'v0'",
@@ -123,7 +124,7 @@ def test_an_unfinished_update_shows_a_service_that_kept_its_image(run_steps, tmp
     warren = Ignoring()
     run_steps(warren, {"update": STEPS["update"]})
     with Reporter(tmp_path, "kill_containers", 10, loop.Stop()) as reporter:
-        reporter.event(KILLED, since=time.time() + 60, until=None, ids=list(warren.containers))
+        reporter.event(ev.Killed(since=time.time() + 60, until=None, ids=list(warren.containers)))
     lines = texts(history_of("update-finished", tmp_path, {}, "await").brief)
     assert f"we sent UpdateServiceImage (image {IMAGE}-next): accepted, but the service kept its image" in lines
 
@@ -142,8 +143,8 @@ def test_a_heartbeat_that_stands_still_is_shown_once(tmp_path, virtual_clock):
 def test_a_failed_write_is_shown_with_its_error(tmp_path):
     error = "CreateService: disk full (UNKNOWN)"
     with Reporter(tmp_path, "create", 10, loop.Stop()) as reporter:
-        reporter.event("create", service=f"wl-{RUN_ID}-0001", replicas=2)
-        reporter.event("failed", service=f"wl-{RUN_ID}-0001", error=error, attempts=1)
+        reporter.event(ev.CreateSent(service=f"wl-{RUN_ID}-0001", replicas=2))
+        reporter.event(ev.CreateFailed(service=f"wl-{RUN_ID}-0001", error=error, attempts=1))
     lines = texts(history_of("failed-creations", tmp_path, {"create": {"causes": {error: 1}}}).whole)
     assert lines[0].startswith("we sent CreateService")
     assert "disk full" in lines[0]

@@ -7,7 +7,12 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.generator.checks.invariants import check
+from ansible_collections.warren.load.plugins.module_utils.generator.checks import invariants
+from ansible_collections.warren.load.plugins.module_utils.records.journal import intact
+
+
+def check(events, desired_counts, polled_at):
+    return invariants.check(intact(events), desired_counts, polled_at)
 
 
 def created(name="a", replicas=2):

@@ -14,6 +14,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.generator.checks.ledger import Ledger
 from ansible_collections.warren.load.plugins.module_utils.records import journal
+from ansible_collections.warren.load.tests.support.journals import events_of
 from ansible_collections.warren.load.tests.support.stored_runs import UNPACKED
 
 FIRST = {"name": "web", "image": "0", "replicas": 0}
@@ -60,7 +61,7 @@ def test_every_history_of_a_correct_store_is_accepted():
     source = random.Random(1)
     for _trial in range(400):
         events, commits = history(source, overlapping=True)
-        service = Ledger(events).by_id["s1"]
+        service = Ledger(events_of(events)).by_id["s1"]
         for _read in range(8):
             moment = source.uniform(1, events[-1]["t"] + 6)
             sent, answered = moment - source.uniform(0, 0.3), moment + source.uniform(0, 0.3)
@@ -71,7 +72,7 @@ def test_a_history_with_a_write_dropped_is_rejected():
     source = random.Random(2)
     for _trial in range(400):
         events, commits = history(source, overlapping=False)
-        service = Ledger(events).by_id["s1"]
+        service = Ledger(events_of(events)).by_id["s1"]
         dropped = source.randrange(len(commits))
         del commits[dropped]
         write = service.writes[dropped + 1]
@@ -85,7 +86,7 @@ def test_a_clock_that_is_set_back_makes_no_record_wrong():
         1, "update", {"image": "1"}, 1002.0, 1003.0
     )
     events += write_events(2, "update", {"replicas": 2}, 10.0, 11.0)
-    service = Ledger(events).by_id["s1"]
+    service = Ledger(events_of(events)).by_id["s1"]
     assert service.contradiction(types.SimpleNamespace(name="web", image="1", replicas=2), 12, 13) is None
     assert service.contradiction(types.SimpleNamespace(name="web", image="1", replicas=3), 12, 13)
 

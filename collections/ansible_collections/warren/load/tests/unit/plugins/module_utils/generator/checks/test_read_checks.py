@@ -57,8 +57,7 @@ class Leader:
         reporter = types.SimpleNamespace(
             stopped=lambda: stopped,
             problems=self.problems,
-            journal=types.SimpleNamespace(write=lambda *_event: None),
-            phase="",
+            event=lambda _event: None,
         )
         return asyncio.run(read_checks.check(self, reporter, listed["Service"][-1:], listed["Container"]))
 

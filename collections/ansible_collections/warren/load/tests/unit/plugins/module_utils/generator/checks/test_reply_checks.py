@@ -24,7 +24,8 @@ from ansible_collections.warren.load.plugins.module_utils.generator.engine.repor
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import create
 from ansible_collections.warren.load.plugins.module_utils.generator.polling.confirmed_lists import ConfirmedList
 from ansible_collections.warren.load.plugins.module_utils.generator.timing.calling import encoded_requests
-from ansible_collections.warren.load.plugins.module_utils.records.journal import migrate
+from ansible_collections.warren.load.plugins.module_utils.records.journal import intact
+from ansible_collections.warren.load.plugins.module_utils.records.journal_migration import migrate
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.generator.phases.conftest import RUN_ID
 
 NAME = f"wl-{RUN_ID}-0001"
@@ -51,7 +52,7 @@ def checked(method, answers, lag=0.0, events=tuple(JOURNAL), request=b""):
         recording.add(index, sent, sent, sent + 0.1)
         recording.replies.keep(index, call(method, reply, request))
     checks = ReplyTally()
-    checks.check(recording, Ledger(events), lag)
+    checks.check(recording, Ledger(intact(events)), lag)
     assert checks.summary()["wrong"] == recording.failed
     return [row[3].removeprefix(f"wrong reply: {method} ") for row in recording.rows()]
 

@@ -13,6 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.checks.conta
 from ansible_collections.warren.load.plugins.module_utils.generator.checks.retirements import retired
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import cleanup, create
 from ansible_collections.warren.load.plugins.module_utils.generator.phases.rollouts import scale
+from ansible_collections.warren.load.tests.support.journals import events_of
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.generator.phases.conftest import RUN_ID
 
 RUNNING = [
@@ -35,7 +36,7 @@ def deleted(at):
 
 
 def due(events, active=(), ready=("w",), listed=("a",)):
-    return retired(RunHistory([*RUNNING, *events]), active, ready, listed, 30).get("c", {}).get("due")
+    return retired(RunHistory(events_of([*RUNNING, *events])), active, ready, listed, 30).get("c", {}).get("due")
 
 
 @pytest.mark.parametrize(
@@ -61,7 +62,10 @@ def test_a_worker_gets_the_timeout_from_when_it_could_know(events, expected):
 
 @pytest.mark.parametrize(("faults", "until"), [([fault(60, 150)], 60), ([fault(10, 50), fault(120, 150)], 100)])
 def test_a_container_is_wanted_until_the_fault_that_retires_it(faults, until):
-    assert retired(RunHistory([*RUNNING, ended(100), *faults]), (), ["w"], ["a"], 30)["c"]["wanted_until"] == until
+    assert (
+        retired(RunHistory(events_of([*RUNNING, ended(100), *faults])), (), ["w"], ["a"], 30)["c"]["wanted_until"]
+        == until
+    )
 
 
 @pytest.mark.parametrize("at_the_end", [{"active": ["c"]}, {"ready": []}, {"listed": []}])

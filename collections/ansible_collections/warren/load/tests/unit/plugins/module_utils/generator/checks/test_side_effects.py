@@ -14,7 +14,6 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import Answer
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.generator.checks.events import HIT
 from ansible_collections.warren.load.plugins.module_utils.generator.engine import loop
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import (
@@ -25,7 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.phases impor
 )
 from ansible_collections.warren.load.plugins.module_utils.generator.phases.rollouts import rolling_update, scale
 from ansible_collections.warren.load.plugins.module_utils.generator.polling.observing import is_active
-from ansible_collections.warren.load.plugins.module_utils.records import journal
+from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 from ansible_collections.warren.load.plugins.plugin_utils.qualify.parts import KINDS
 from ansible_collections.warren.load.plugins.plugin_utils.settings.user_files import services_file
 from ansible_collections.warren.load.tests.support.lookups import look_up
@@ -95,7 +94,7 @@ def run_steps(tmp_path, virtual_clock):
         async def main(stop):
             with Reporter(tmp_path, phase.__name__.rpartition(".")[2], 300, stop, step=key) as reporter:
                 if phase is create:
-                    reporter.event(journal.BEGINS, step=key, options=options.journaled())
+                    reporter.event(ev.Begins(step=key, options=options.journaled()))
                 return await phase.run(warren, options, reporter)
 
         virtual_clock.sleep(1)
@@ -210,7 +209,7 @@ def test_no_step_is_blamed_for_a_service_whose_containers_change_by_themselves(r
 def test_a_fault_beside_the_step_excuses_the_containers_that_it_hit(run_steps, tmp_path, virtual_clock):
     def journal_the_fault():
         with Reporter(tmp_path, "recovery", 1, loop.Stop()) as reporter:
-            reporter.event(HIT, node="worker-1", since=1.0, back=None, until=None)
+            reporter.event(ev.WorkerHit(node="worker-1", since=1.0, back=None, until=None))
 
     assert harmed(run_steps(Warren(delete_stops_by_prefix), before_cleanup=journal_the_fault)) == {}
 

@@ -11,12 +11,13 @@ from ansible_collections.warren.load.plugins.module_utils.generator.checks impor
 from ansible_collections.warren.load.plugins.module_utils.generator.checks.ledger import Ledger
 from ansible_collections.warren.load.plugins.module_utils.generator.checks.write_audit import measurements, sentences
 from ansible_collections.warren.load.plugins.module_utils.records import journal
+from ansible_collections.warren.load.tests.support.journals import events_of
 
 SETTLES = 5.5
 
 
 def writes(events):
-    return Ledger(events).by_name
+    return Ledger(events_of(events)).by_name
 
 
 def audit(what_was_said, there):

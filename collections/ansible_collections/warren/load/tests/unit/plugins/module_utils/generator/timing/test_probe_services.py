@@ -263,7 +263,7 @@ def limited(tmp_path, cluster, scheduler, monkeypatch):
         async def main(stop):
             with Reporter(tmp_path, "phase", 600, stop) as reporter, call_times.recording() as calls:
                 reporter.limits = limits
-                load = {"concurrency": senders, "services": 100}
+                load = {"concurrency": senders, "services": 100, "image": "i", "replicas": 1}
                 reporter.journal.write("create", {"event": journal.BEGINS, "options": load})
                 ran.probes = (await phase.run(cluster, given or options(), reporter))["probes"]
             ran.reason, ran.creates = reason(), calls.counts()["CreateService"]

@@ -10,6 +10,7 @@ import os
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.calls import COLUMNS
+from ansible_collections.warren.load.plugins.module_utils.records.events import CREATING_PHASES
 from ansible_collections.warren.load.plugins.module_utils.records.journal import BEGINS, ENDED
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
 from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import report_markdown
@@ -40,7 +41,8 @@ def left(home, events, scenario="load", run_id=RUN_ID, **files):
 
 
 def begins(phase, **options):
-    return {"phase": phase, "event": BEGINS, "options": options}
+    load = {"image": "i", "replicas": 1} if phase in CREATING_PHASES else {}
+    return {"phase": phase, "event": BEGINS, "options": load | options}
 
 
 def ended(phase, stopped=None, **measurements):
@@ -84,7 +86,8 @@ def test_what_was_measured_until_the_kill_is_reported(tmp_path):
 
 
 def test_creates_are_counted_from_the_journal(tmp_path):
-    creates = [{"phase": "create", "event": kind} for kind in ("create", "created", "create", "failed", "create")]
+    about = {"phase": "create", "service": "a", "replicas": 3, "id": ""}
+    creates = [about | {"event": kind} for kind in ("create", "created", "create", "failed", "create")]
     document = reported(left(tmp_path, [begins("create", services=50, replicas=3), *creates]))
     found = document["measurements"]["create"]
     assert (found["services"], found["created"], found["failed"], found["ambiguous"]) == (50, 1, 1, 0)

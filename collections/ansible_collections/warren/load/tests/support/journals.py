@@ -1,0 +1,23 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Journals for tests, given as the JSON of their lines."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.records import journal
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping
+
+    from ansible_collections.warren.load.plugins.module_utils.records.events import Event
+
+
+def events_of(lines: Iterable[Mapping[str, object]]) -> list[Event]:
+    """Return the lines as events, none of which may be damaged."""
+    damaged: list[str] = []
+    events = list(journal.intact(map(dict, lines), damaged.append))
+    assert not damaged, damaged
+    return events
