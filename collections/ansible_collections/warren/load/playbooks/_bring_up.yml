@@ -51,7 +51,7 @@
       ansible.builtin.set_fact:
         bring_up_port_base: "{{ lookup('warren.load._run', 'free_port_base') }}"
       when:
-        - warren_load_port_base | default('', true) == ''
+        - lookup('warren.load._setting', 'port_base') == ''
         - bring_up_cluster.sandbox and not bring_up_cluster.found and bring_up_cluster.lost_nodes | length == 0
 
     - name: Install the simulator

@@ -17,7 +17,7 @@
     - name: Use the sandbox if there is no inventory
       ansible.builtin.set_fact:
         warren_load_sandbox: true
-      when: groups['all'] | length == 0 and warren_load_endpoint | default('', true) == '' and warren_load_provider is not defined
+      when: groups['all'] | length == 0 and query('warren.load._setting', 'endpoint', 'provider', errors='ignore') == ['', '']
 
     - name: Add the managers of the sandbox
       ansible.builtin.add_host:
@@ -31,7 +31,7 @@
       changed_when: false
       loop: [1, 2, 3, 4, 5]
       loop_control: {label: "manager-{{ item }}"}
-      when: groups['all'] | length == 0 and warren_load_endpoint | default('', true) == '' and warren_load_provider is not defined
+      when: groups['all'] | length == 0 and query('warren.load._setting', 'endpoint', 'provider', errors='ignore') == ['', '']
 
     - name: Add the generator
       ansible.builtin.add_host:
@@ -40,7 +40,7 @@
         ansible_connection: local
         ansible_become: false
         ansible_python_interpreter: "{{ ansible_playbook_python }}"
-        warren_load_sandbox: "{{ warren_load_sandbox | default(false) }}"
+        warren_load_sandbox: "{{ lookup('warren.load._setting', 'sandbox', errors='ignore') | default(false, true) }}"
         _load_added: true
       changed_when: false
       when: groups['generators'] | default([]) | length == 0

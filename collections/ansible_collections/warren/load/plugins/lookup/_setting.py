@@ -15,17 +15,23 @@ options:
     type: list
     elements: str
     required: true
+  or_default:
+    description: Whether a setting that is not given has its declared default. Otherwise it is an empty string.
+    type: bool
+    default: false
 """
 
 from ansible.plugins.lookup import LookupBase
 
 from ..plugin_utils.ansible_glue.variables import Variables
 from ..plugin_utils.settings import evaluation
-from ..plugin_utils.settings.declarations import PREFIX
+from ..plugin_utils.settings.declarations import PREFIX, SETTINGS
 
 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[object]:
         scope = variables or {}
         values, names = evaluation.Values.of(scope), [PREFIX + term for term in terms]
-        return [values.get(name, scope, self._templar.template) if name in scope else "" for name in names]
+        found = [values.get(name, scope, self._templar.template) if name in scope else None for name in names]
+        unset = [SETTINGS[term].default if kwargs.get("or_default") else "" for term in terms]
+        return [default if value in (None, "") else value for value, default in zip(found, unset, strict=True)]

@@ -10,6 +10,7 @@ from collections.abc import Mapping
 
 Variables = Mapping[str, object]
 CLUSTER_GROUPS = ("generators", "managers", "workers", "hollow_workers")
+COMPANIONS, SHARERS, STANDBY = "warren_load_companions", "warren_load_sharers", "warren_load_standby"  # groups
 EVALUATED = "_load_evaluated"  # the variable in which every playbook registers the result of the action `_evaluate`
 SERVICE_VALUES = "service_values"  # its key for the values in the services file: JSON, which Ansible copies quickly
 
@@ -19,6 +20,7 @@ class MagicVariables(t.TypedDict, total=False):
 
     inventory_hostname: str
     groups: dict[str, list[str]]
+    group_names: list[str]
     hostvars: Mapping[str, Variables]
     ansible_inventory_sources: list[str]
     ansible_limit: str
@@ -40,6 +42,14 @@ def inventory_sources(variables: Variables | None) -> list[str]:
 def generator_of(variables: Variables) -> str:
     """Return the host whose variables have the settings of the whole cluster."""
     return next(iter(magic_variables(variables).get("groups", {}).get("generators", ())), "localhost")
+
+
+def represented_host(variables: Variables) -> str:
+    """Return the host that has these variables or, for a helper that a run added, the host whose alias it is."""
+    magic = magic_variables(variables)
+    if COMPANIONS in magic.get("group_names", ()):
+        return generator_of(variables)
+    return "localhost" if STANDBY in magic.get("group_names", ()) else magic.get("inventory_hostname", "localhost")
 
 
 def hosts_in_use(variables: Variables) -> list[str]:

@@ -20,6 +20,7 @@ from ...module_utils.judge.rows import SCORECARD
 from ...module_utils.records.host_report import HostReport
 from ...module_utils.records.measurement import lookup
 from ..ansible_glue.command_line import FROM_PARENT
+from ..ansible_glue.variables import COMPANIONS
 from ..measure.clocks import Clocks
 from ..measure.tested_hosts import tested_hosts
 from ..paths import COLLECTION
@@ -42,7 +43,6 @@ MARGIN = 600.0  # seconds added to the cluster lock's lifetime, to cover the wor
 SHARED_STEP_MARGIN = 300.0  # extra seconds allowed for the load generators to wait for each other in a shared step
 PULL_PATIENCE = 600  # the timeout for pulling one image, in seconds
 BUILT_IN_OBJECTIVES = f"{COLLECTION}/roles/load/files/objectives.yml"
-COMPANIONS, SHARERS, STANDBY = "warren_load_companions", "warren_load_sharers", "warren_load_standby"
 
 cached = functools.cached_property
 

@@ -10,6 +10,8 @@ from collections.abc import Mapping
 
 from ..ansible_glue.ansible_compat import unless_omitted
 from ..ansible_glue.variables import hosts_in_use
+from ..settings.declarations import PREFIX
+from ..settings.evaluation import Values
 
 
 class Variables:
@@ -23,7 +25,11 @@ class Variables:
         return name in self._raw
 
     def get(self, name: str, default: object = None) -> t.Any:
-        return unless_omitted(self._templar.template, self._raw[name], default) if name in self._raw else default
+        if name not in self._raw:
+            return default
+        if name.startswith(PREFIX):
+            return Values.of(self._raw).get(name, self._raw, self._templar.template)
+        return unless_omitted(self._templar.template, self._raw[name], default)
 
     def raw(self, name: str) -> t.Any:
         """Return a variable without templating it."""

@@ -23,8 +23,7 @@ from ansible import constants
 from ..ansible_glue import ansible_state
 from ..ansible_glue.ansible_compat import inventory_variables
 from ..ansible_glue.command_line import FROM_PARENT
-from ..ansible_glue.variables import EVALUATED, Variables, hosts_in_use, magic_variables
-from ..run.run import COMPANIONS, SHARERS, STANDBY
+from ..ansible_glue.variables import COMPANIONS, EVALUATED, SHARERS, STANDBY, Variables, hosts_in_use, magic_variables
 from ..settings import evaluation
 from ..settings.cluster.inventory import SANDBOX_RANGE
 from .supervisor import PIPE_VARIABLE

@@ -28,7 +28,7 @@
          | combine(dict(cluster_looked | zip(cluster_logins)), recursive=true) }}
     cluster: "{{ cluster_state }}"
     real_workers: "{{ cluster_settings.worker_hosts | difference(cluster_settings.hollow_hosts) | length > 0 }}"
-    provider: "{{ warren_load_provider | default('') }}"
+    provider: "{{ lookup('warren.load._setting', 'provider') }}"
     _ours: "{{ cluster_settings.ours }}"
     _embedded: "{{ cluster_settings['_embedded'] }}"
     _endpoint: "{{ cluster_settings.endpoint | length > 0 }}"

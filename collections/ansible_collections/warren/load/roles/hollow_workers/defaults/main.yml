@@ -49,7 +49,8 @@ hollow_workers_here: "{{ ansible_connection | default('ssh') in ['local', 'warre
 hollow_workers_host_argv: >-
   {{ [hollow_workers_cluster.python if hollow_workers_here else generator_python | default('python3'),
       hollow_workers_host_program, 'hollow-workers', 'start',
-      '--node-id', inventory_hostname, '--address', warren_load_node_address | default(ansible_host | default(inventory_hostname)),
+      '--node-id', inventory_hostname,
+      '--address', lookup('warren.load._setting', 'node_address') | default(ansible_host | default(inventory_hostname), true),
       '--stats-file', hollow_workers_cluster.worker_dir ~ '/stats.json']
      + hollow_workers_ways
      + (['--ca-file', hollow_workers_host_ca] if hollow_workers_cluster.tls == 'tls' and hollow_workers_cluster.ca_file else [])

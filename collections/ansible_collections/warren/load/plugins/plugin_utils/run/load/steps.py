@@ -24,12 +24,13 @@ from ....module_utils.node.containers.containerd import describe_progress
 from ....module_utils.records.journal import BEGINS, ENDED
 from ....module_utils.stats.summaries import number
 from ....module_utils.text.units import UNITS
+from ...ansible_glue.variables import COMPANIONS, SHARERS, STANDBY
 from ...display.host_names import folded
 from ...phases import TASKS, phase_of
 from ...phases.audit_writes import WriteCheck
 from ...phases.step import Step
 from .. import abort, service_values
-from ..run import COMPANIONS, SHARERS, STANDBY, Run
+from ..run import Run
 from ..stage_host import StageError, StageHost, require_success
 from ..state import Lifetime, Result
 from . import after_power_cut, capture_requests, faults, lost_hosts

@@ -6,16 +6,24 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 
 import pytest
 from ansible import constants
 from ansible.parsing.vault import VaultLib, VaultSecretsContext
+from ansible.plugins.loader import lookup_loader
 
-from ansible_collections.warren.load.plugins.lookup import _play_hosts
+from ansible_collections.warren.load.plugins.lookup import _play_hosts, _setting
+from ansible_collections.warren.load.plugins.plugin_utils.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import collect_secrets
 from ansible_collections.warren.load.plugins.plugin_utils.run import cluster_lookup
-from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
+from ansible_collections.warren.load.plugins.plugin_utils.run.task_variables import Variables
+from ansible_collections.warren.load.plugins.plugin_utils.settings.evaluation import Values
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import (
+    known_setting_names,
+    public_variables,
+)
 from ansible_collections.warren.load.tests.support.playbook_processes import SECRETS, Playbook
 
 RANDOM = "{{ 1000000000 | random }}"
@@ -59,10 +67,160 @@ def test_other_settings_read_the_same_value(start, order):
         assert settings == [name, f"/results/{name}", f"/{host}/{name}"]
 
 
-@pytest.mark.parametrize(("sandbox", "folders"), [(False, 3), (True, 1)])
+@pytest.mark.parametrize(
+    ("sandbox", "folders"),
+    [
+        (False, 3),
+        (True, 1),
+        ("{{ false }}", 3),
+        ("{{ true }}", 1),
+        ("{{ 'ye' ~ 's' }}", 1),
+        ("{{ warren_load_state_dir != '' }}", 1),
+    ],
+)
 def test_a_host_s_own_setting_has_one_value_for_that_host(start, sandbox, folders):
     playbook = start({"warren_load_state_dir": f"/{RANDOM}", "warren_load_sandbox": sandbox})
     assert len({public(playbook, host).get("state_dir") for host in ("g", "m1", "m2") * 2}) == folders
+
+
+@pytest.mark.parametrize("order", [1, -1])
+@pytest.mark.parametrize(
+    "reading",
+    [
+        "hostvars.g.warren_load_cluster",
+        "hostvars['m2']['warren_load_cluster']",
+        "hostvars.localhost.get('warren_load_cluster')",
+        "hostvars.db.warren_load_cluster",
+        "hostvars.m1.indirect",
+        "groups.managers | map('extract', hostvars, 'warren_load_cluster') | last",
+        "hostvars | dict2items | map(attribute='value.warren_load_cluster') | first",
+        "vars.warren_load_cluster",
+        "lookup('vars', 'warren_load_cluster')",
+    ],
+)
+def test_every_way_to_read_a_setting_gives_its_value(start, reading, order):
+    variables = {
+        "warren_load_cluster": f"{{{{ inventory_hostname }}}}-{RANDOM}",
+        "indirect": "{{ warren_load_cluster }}",
+        "warren_load_results_dir": f"{{{{ {reading} }}}}",
+    }
+    settings = public(start(dict(list(variables.items())[::order])))
+    assert settings.get("results_dir") == settings.get("cluster")
+    assert settings.get("cluster").startswith("g-")
+
+
+@pytest.mark.parametrize("sandbox", [False, True])
+def test_another_host_s_setting_is_read_as_that_host_has_it_in_the_play(start, sandbox):
+    variables = {
+        "warren_load_results_dir": "{{ hostvars.m2.warren_load_state_dir }}",
+        "warren_load_state_dir": f"/{{{{ root | default('none') }}}}/{{{{ inventory_hostname }}}}/{RANDOM}",
+        "warren_load_sandbox": sandbox,
+    }
+    playbook = start(variables, play_vars="root: srv")
+    assert public(playbook).get("results_dir") == public(playbook, "m2").get("state_dir")
+    assert public(playbook).get("results_dir").startswith("/srv/g/" if sandbox else "/srv/m2/")
+
+
+def test_hostvars_otherwise_works_as_in_ansible(start):
+    variables = {
+        "broken": "{{ unknown }}",
+        "warren_load_services": 3,
+        "warren_load_seed": "{{ hostvars.m1.broken | default(1) + hostvars.m1.unknown | default(2) }}",
+        "warren_load_replicas": "{{ hostvars.nobody.port | default(4) if 'nobody' not in hostvars else 0 }}",
+        "warren_load_rounds": "{{ hostvars.m1.keys() | select('eq', 'broken') | list | length + 2 }}",
+        "warren_load_cluster": "{{ hostvars.g.warren_load_cluster }}",
+    }
+    playbook = start(variables, play_vars="warren_load_services: '{{ hostvars.g.warren_load_services * 2 }}'")
+    evaluated = {key.split(" ")[1]: value for key, value in Values.of(playbook.seen()[0]).by_key.items()}
+    assert evaluated == {
+        "warren_load_seed": 3,
+        "warren_load_replicas": 4,
+        "warren_load_rounds": 3,
+        "warren_load_services": 6,
+    }
+    assert [error.split()[0] for error in public(playbook).errors] == ["warren_load_cluster"]
+
+
+@pytest.mark.parametrize("in_inventory", [{}, {"warren_load_services": 50}])
+@pytest.mark.parametrize("given", ["7", "{{ 1000 | random(1) }}", "{{ warren_load_services | default(1) * 2 }}"])
+def test_other_settings_read_the_value_of_a_short_name(start, given, in_inventory):
+    variables = {"warren_load_seed": "{{ warren_load_services }}", **in_inventory}
+    settings = public(start(variables, extra_vars=[json.dumps({"services": given})]))
+    assert settings.get("seed") == settings.get("services") != 50
+
+
+@pytest.mark.parametrize("typed", [["services="], ["services=7", "warren_load_services=50"]])
+def test_a_short_name_that_does_not_count_is_not_read(start, typed):
+    variables = {"warren_load_seed": "{{ warren_load_services }}", "warren_load_services": 50}
+    assert public(start(variables, extra_vars=typed)).get("seed") == 50
+
+
+@pytest.mark.parametrize(("group", "host"), [("warren_load_companions", "g"), ("warren_load_standby", "localhost")])
+def test_a_helper_has_the_values_of_the_host_that_it_stands_for(start, group, host):
+    playbook = start(extra_vars=[json.dumps({"warren_load_state_dir": f"/{RANDOM}"})])
+    playbook.inventory.add_host("helper", playbook.inventory.add_group(group))
+    playbook.inventory.reconcile_inventory()
+    assert public(playbook, "helper").get("state_dir") == public(playbook, host).get("state_dir")
+
+
+def test_a_stage_reads_the_evaluated_value(start):
+    playbook = start({"warren_load_binary_sha256": f"sum-{RANDOM}"})
+    assert Variables(*playbook.seen()).get("warren_load_binary_sha256") == public(playbook).get("binary_sha256")
+
+
+def test_no_template_of_ours_reads_a_setting_s_variable():
+    """It would evaluate the setting again. The lookups `cluster` and `_setting` have the run's value."""
+    expression = re.compile(r"\{\{.*?\}\}|\{%.*?%\}|when:(?: [^\n]*|(?:\n +- [^\n]*)+)", re.DOTALL)
+    files = [*Path(COLLECTION).glob("playbooks/*.yml"), *Path(COLLECTION).glob("roles/*/[dtv]*/**/*.*")]
+    readers = {
+        f"{path.name}: {name}"
+        for path in files
+        for found in expression.findall(path.read_text(encoding="utf-8"))
+        for name in re.findall(r"\w+", re.sub(r"'[^']*'", "", found))
+        if name in known_setting_names()
+    }
+    assert files
+    assert readers == set()
+
+
+@pytest.mark.parametrize(
+    ("given", "expected"),
+    [({}, "warren"), ({"warren_load_netns_name": None}, "warren"), ({"warren_load_netns_name": "{{ 'a' }}"}, "a")],
+)
+def test_the_lookup_can_add_the_declared_default(start, given, expected):
+    variables, templar, loader = start(given).seen()
+    lookup = _setting.LookupModule(loader, templar)
+    assert lookup.run(["netns_name"], variables, or_default=True) == [expected]
+    assert lookup.run(["netns_name"], variables) == [expected.replace("warren", "")]
+
+
+@pytest.mark.parametrize(
+    ("endpoint", "is_sandbox"), [(None, True), ("{{ '' }}", True), ("{{ 'a:1' }}", False), ("{{ unknown }}", False)]
+)
+def test_without_hosts_or_an_endpoint_the_playbook_uses_the_sandbox(start, monkeypatch, endpoint, is_sandbox):
+    def lookup(name, **arguments):
+        plugin = _setting.LookupModule(**arguments)
+        plugin.ansible_name = name
+        return plugin
+
+    monkeypatch.setattr(lookup_loader, "get", lookup)
+    _variables, templar, loader = start(
+        files={"hosts.ini": ""}, play_vars=json.dumps({"warren_load_endpoint": endpoint})
+    ).seen("localhost")
+    plays = loader.load_from_file(f"{COLLECTION}/playbooks/_settings.yml", trusted_as_template=True)
+    assert templar.evaluate_conditional(plays[1]["tasks"][0]["when"]) == is_sandbox
+
+
+def test_a_name_that_is_no_identifier_is_refused_and_spoils_no_other_setting(start):
+    variables = {"warren_load_node-count": "{{ 2 }}", "warren_load_it's": "{{ 3 }}"}
+    variables["warren_load_cluster"] = f"{{{{ lookup('vars', \"warren_load_it's\") }}}}-{RANDOM}"
+    playbook = start(variables)
+    assert public(playbook).get("cluster") == public(playbook).get("cluster")
+    assert public(playbook).get("cluster").startswith("3-")
+    assert [error.partition(":")[0] for error in public(playbook).errors] == [
+        "There is no variable warren_load_it's",
+        "There is no variable warren_load_node-count",
+    ]
 
 
 def test_a_value_outlasts_new_hosts_until_the_next_run(start):
