@@ -9,15 +9,18 @@ import typing as t
 
 from ...module_utils.api.known_defects import ABSENT, DEFECTS, NOT_TESTED, SEEN, Defect, DefectState
 from ...module_utils.judge.model import Verdict
-from ...module_utils.records.measurement import count_at, tree_at
+from ...module_utils.records.measurements.checks import Commands, DefectSigns, Races
+from ...module_utils.records.measurements.defects import DefectRow
 from ...module_utils.records.step import StepRecord
+from .calls.final_checks import checks_in
 from .sightings import RULES, MeasuredRun
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
 
     from ...module_utils.judge.model import Judgement
-    from ..results.model import DefectRow, Measurements
+    from ...module_utils.records.measurements.tree import Measurements
+    from ..results.model import Environment
 
 _VERDICTS: dict[DefectState, tuple[Verdict, str | None]] = {
     SEEN: ("fail", "missed"),
@@ -26,51 +29,44 @@ _VERDICTS: dict[DefectState, tuple[Verdict, str | None]] = {
 }
 
 
-def signs(records: Collection[StepRecord]) -> Measurements:
+def signs(records: Collection[StepRecord]) -> DefectSigns:
     """Combine the steps' counts for ``measurements.defect_signs``. The last final check covers the whole journal."""
-    checks = [check for record in records if (check := tree_at(record, "measurements.defect_signs"))]
+    results = checks_in(records)
+    checks = [result.defect_signs for result in results if result.defect_signs]
     # Only a check that comes before a service's deletion can see its command.
-    commands = max(
-        (tree_at(check, "commands") for check in checks), key=lambda check: count_at(check, "dropped") or 0, default={}
-    )
-    revived = sum(count_at(record, "rpcs.ListContainers.revived") or 0 for record in records)
-    combined = checks[-1] | {"commands": commands} if checks else {}
-    if revived:
-        combined["revived"] = revived
-    for record in records:
-        if races := tree_at(record, "measurements.read_back.races"):
-            wrong_replies = count_at(record, "measurements.read_back.replies.wrong") or 0
-            combined["races"] = {**races, "wrong_replies": wrong_replies}
+    commands = max((check.commands for check in checks), key=lambda found: found.dropped or 0, default=Commands())
+    combined = checks[-1] | DefectSigns(commands=commands) if checks else DefectSigns()
+    lists = [record.rpcs["ListContainers"] for record in records if "ListContainers" in record.rpcs]
+    if revived := sum(calls.revived or 0 for calls in lists):
+        combined.revived = revived
+    for read_back in (result.read_back for result in results):
+        if read_back.races:
+            combined.races = read_back.races | Races(wrong_replies=read_back.replies.wrong or 0)
     return combined
 
 
-def observe(measurements: Measurements, environment: Measurements, marks: Collection[str]) -> dict[str, DefectRow]:
+def observe(measurements: Measurements, environment: Environment, marks: Collection[str]) -> dict[str, DefectRow]:
     """Return for each known defect whether the run saw it, found it absent, or did not test it."""
     return {name: _row(defect, MeasuredRun(measurements, environment, marks)) for name, defect in DEFECTS.items()}
 
 
 def _row(defect: Defect, run: MeasuredRun) -> DefectRow:
     if defect not in RULES:
-        return {"state": NOT_TESTED, "note": "no run measures it"}
+        return DefectRow(state=NOT_TESTED, note="no run measures it")
     sighting = RULES[defect](run)
     if sighting and sighting.doubt:
-        return {"state": NOT_TESTED, "doubtful": True, "note": f"{sighting.note}, but {sighting.doubt}"}
+        return DefectRow(state=NOT_TESTED, doubtful=True, note=f"{sighting.note}, but {sighting.doubt}")
     if sighting and sighting.times:
-        return {"state": SEEN, "count": sighting.times, "of": sighting.chances, "note": sighting.note}
+        return DefectRow(state=SEEN, count=sighting.times, of=sighting.chances, note=sighting.note)
     if defect.of_worker and not run.real_workers:
-        return {"state": NOT_TESTED, "note": "hollow workers cannot rule it out"}
+        return DefectRow(state=NOT_TESTED, note="hollow workers cannot rule it out")
     if "simulator" in run.marks and defect.switch != "simulator":
-        return {"state": NOT_TESTED, "note": "a simulated manager cannot rule it out"}
+        return DefectRow(state=NOT_TESTED, note="a simulated manager cannot rule it out")
     if sighting is None:
-        return {"state": NOT_TESTED, "note": "this run could not show it"}
+        return DefectRow(state=NOT_TESTED, note="this run could not show it")
     if defect.rare:
-        return {
-            "state": NOT_TESTED,
-            "count": 0,
-            "of": sighting.chances,
-            "note": "it is too rare for one run to rule out",
-        }
-    return {"state": ABSENT, "count": 0, "of": sighting.chances, "note": sighting.note}
+        return DefectRow(state=NOT_TESTED, count=0, of=sighting.chances, note="it is too rare for one run to rule out")
+    return DefectRow(state=ABSENT, count=0, of=sighting.chances, note=sighting.note)
 
 
 def judge(rows: Mapping[str, DefectRow], fixed: Iterable[str]) -> list[Judgement]:
@@ -82,8 +78,8 @@ def judge(rows: Mapping[str, DefectRow], fixed: Iterable[str]) -> list[Judgement
 
 
 def _judgement(defect: Defect, row: DefectRow) -> Judgement:
-    verdict, level = _VERDICTS[row["state"]]
-    was_seen = row["state"] == SEEN
+    verdict, level = _VERDICTS[row.state]
+    was_seen = row.state == SEEN
     advice = f"Repair it ({defect.reference}), or remove {defect.id} from warren_load_fixed."
     return {
         "id": f"fixed-{defect.id}",
@@ -98,19 +94,19 @@ def _judgement(defect: Defect, row: DefectRow) -> Judgement:
         "statistic": "count",
         "direction": "equal",
         "inclusive": False,
-        "value": row["count"] if level else None,
+        "value": row.count if level else None,
         "unit": "1",
         "low": None,
         "high": None,
-        "n": row["of"] if level else None,
+        "n": row.of if level else None,
         "at_least": False,
         "level": level,
         "failing": was_seen,
-        "required": row.get("doubtful", False),
+        "required": row.doubtful,
         "verdict": verdict,
         "limit": 0,
         "limits": {"target": 0},
         "marks": [],
-        "note": f"{defect.id} is listed as fixed, but {defect.symptom}: {row['note']}" if was_seen else row["note"],
+        "note": f"{defect.id} is listed as fixed, but {defect.symptom}: {row.note}" if was_seen else row.note,
         "advice": [advice] if was_seen else [],
     }

@@ -12,8 +12,8 @@ from collections.abc import Iterator
 
 from ....module_utils.api.known_defects import MANAGER_OUTAGE, PLACEMENT
 from ....module_utils.api.timers import SCHEDULER_TICK
-from ....module_utils.generator.checks.events import COMPARED
 from ....module_utils.generator.phases.faults.victims import SIGKILL, SIGTERM
+from ....module_utils.records.events import Compared
 from ....module_utils.records.measurement import count_at, lookup, read, require, rows_at, text_at, texts_at, tree_at
 from ....module_utils.text.units import all_of, number, pluralize, truncate_list
 from ...measure.calls import side_effects
@@ -192,11 +192,11 @@ def _harmed(miss: Missed) -> Example | None:
     effects = side_effects.of_steps(miss.measurements)
     harms = {text_at(row, "service"): row for row in rows_at(effects.get(miss.step) or effects.get(""), "examples")}
     service = miss.named(harms)
-    steps = [event for event in miss.replay.of_kind(COMPARED) if miss.step in ("", event["step"])]
+    steps = [event for event in miss.replay.of_kind(Compared) if miss.step in ("", event.step)]
     if not (service and steps):
         return None
     changed = bool(count_at(harms[service.name], "stopped", "added"))
-    return Example(service, since=steps[0]["since"], until=steps[0]["t"], counted=changed, containers=changed)
+    return Example(service, since=steps[0].since, until=steps[0].t, counted=changed, containers=changed)
 
 
 def _observes_containers(plan: PlannedCase) -> bool:
@@ -394,7 +394,9 @@ def burst(evidence: Evidence) -> Iterator[Finding]:
 
 
 def _misreported(miss: Missed) -> Example | None:
-    return of_container(f"steps.{miss.step}.example")(miss) or of_container("kill_containers.example")(miss)
+    return of_container(f"steps.{miss.step}.example")(miss) or of_container(lambda run: run.kill_containers.example)(
+        miss
+    )
 
 
 _UNREPLACED = unsettled_service("kill_containers")
@@ -406,11 +408,13 @@ CHECKS = {
     ),
     "containers-died": Check(lambda plan: plan.awaits_containers and _container_terms(plan), first_changed),
     "containers-noticed": Check(
-        _ends_containers, lambda miss: _UNREPLACED(miss) or of_container("containers.example")(miss)
+        _ends_containers, lambda miss: _UNREPLACED(miss) or of_container(lambda run: run.containers.example)(miss)
     ),
     "containers-replaced": Check(example=_UNREPLACED),
     "containers-stopped": Check(
-        _retires_containers, of_container("retired.container"), lambda run: bool(lookup(run, "retired.exempt"))
+        _retires_containers,
+        of_container(lambda run: run.retired.container),
+        lambda run: bool(lookup(run, "retired.exempt")),
     ),
     "containerd-answers": Check(containerd_terms),
     # A build may delete the record of an ended container before a poll sees its state.

@@ -7,16 +7,15 @@ from __future__ import annotations
 
 import math
 import typing as t
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 
 from ....module_utils.api.errors import without_ids
 from ....module_utils.generator.checks.invariants import extra_containers
 from ....module_utils.generator.checks.writes import ACKNOWLEDGED, WrittenService
 from ....module_utils.judge.cause_evidence import objective_id
 from ....module_utils.judge.model import Judgement
-from ....module_utils.records.measurement import rows_at, text_at, texts_at, tree_at
+from ....module_utils.records.measurements.tree import Measurements
 from ...measure.calls.replay import Replay
-from ...results.model import Measurements
 
 AFTERMATH = 12.0  # seconds after a container's unexpected start or end in which Warren reacts to it
 
@@ -69,8 +68,7 @@ def _is_settled(service: WrittenService, moment: float, miss: Missed) -> bool:
     images = [write.fields["image"] for write in service.writes_of("image") if write.sent <= moment]
     image = images[-1] if images and objective_id(miss.judgement) == "update-finished" else None
     killed = {name for name, (since, _until) in replay.history.killed.items() if since <= moment}
-    faults = rows_at(miss.measurements, "faults.faults")
-    dead_nodes = {fault["target"] for fault in faults if fault.get("end") is None}
+    dead_nodes = {fault.target for fault in miss.measurements.faults.faults if fault.end is None}
     dead_nodes |= {node for node, status in replay.nodes_at(moment).items() if status != "ready"}
     running = [
         record
@@ -102,10 +100,8 @@ def first_changed(miss: Missed) -> Example | None:
 
 
 def refused_write(miss: Missed) -> Example | None:
-    errors = {
-        text for row in rows_at(miss.measurements, "rpcs.rows") if row["refused"] for text in tree_at(row, "errors")
-    }
-    errors |= set(tree_at(miss.measurements, "create.causes"))
+    errors = {text for row in miss.measurements.rpcs.rows if row.refused for text in row.errors}
+    errors.update(miss.measurements.create.causes)
     # The load's own creates have an objective of their own.
     wants_canary = objective_id(miss.judgement) == "calls-refused"
     for service in sorted(miss.replay.ledger.by_name.values(), key=lambda service: service.is_canary != wants_canary):
@@ -115,9 +111,9 @@ def refused_write(miss: Missed) -> Example | None:
     return None
 
 
-def of_container(path: str) -> Callable[[Missed], Example | None]:
+def of_container(id_in: Callable[[Measurements], str]) -> Callable[[Missed], Example | None]:
     def chooser(miss: Missed) -> Example | None:
-        container = miss.replay.history.containers.get(text_at(miss.measurements, path))
+        container = miss.replay.history.containers.get(id_in(miss.measurements))
         if container is None:
             return None
         service = miss.replay.ledger.by_id[container.service.id]
@@ -126,9 +122,9 @@ def of_container(path: str) -> Callable[[Missed], Example | None]:
     return chooser
 
 
-def of_node(*paths: str) -> Callable[[Missed], Example | None]:
+def of_node(names_in: Callable[[Measurements], Sequence[str]]) -> Callable[[Missed], Example | None]:
     def chooser(miss: Missed) -> Example | None:
-        names = [name for path in paths for name in texts_at(miss.measurements, path)]
+        names = names_in(miss.measurements)
         return Example(node=names[0]) if names else None
 
     return chooser

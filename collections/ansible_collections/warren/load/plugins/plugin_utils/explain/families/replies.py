@@ -8,8 +8,8 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
-from ....module_utils.generator.checks.events import WRONG_REPLY
 from ....module_utils.judge.cause_table import STATED_ERROR
+from ....module_utils.records.events import WrongReply
 from ....module_utils.records.measurement import count_at, counts_at, text_at, value_at
 from ....module_utils.text.units import pluralize, quantity
 from ...measure.calls import rpcs
@@ -45,10 +45,10 @@ def wrong_replies(evidence: Evidence) -> Iterator[Finding]:
 
 
 def _wrongly_returned(miss: Missed) -> Example | None:
-    for event in miss.replay.of_kind(WRONG_REPLY):
-        if service := miss.named([event["name"]]):
-            since = max((write.sent for write in service.writes if write.sent <= event["at"]), default=-math.inf)
-            return Example(service, since=since, until=event["at"], containers=bool(event["container"]))
+    for event in miss.replay.of_kind(WrongReply):
+        if service := miss.named([event.name]):
+            since = max((write.sent for write in service.writes if write.sent <= event.at), default=-math.inf)
+            return Example(service, since=since, until=event.at, containers=bool(event.container))
     return None
 
 

@@ -162,10 +162,11 @@ def _last_back(miss: Missed) -> Example | None:
     return Example(node=last) if last else None
 
 
-_TARGET = of_node("loss.targets")
+_TARGET = of_node(lambda run: run.loss.targets)
 CHECKS = {
     "workers-kept": Check(
-        lambda plan: plan.hosts.required_workers and not plan.has("faults", "capacity"), of_node("workers.lost_names")
+        lambda plan: plan.hosts.required_workers and not plan.has("faults", "capacity"),
+        of_node(lambda run: run.workers.lost_names),
     ),
     "worker-undetected": Check(_loses_worker, lambda miss: unsettled_service("recovery")(miss) or _TARGET(miss)),
     "worker-detection": Check(_loses_worker, _TARGET),

@@ -7,35 +7,34 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ....module_utils.records.measurement import count_at, tree_at
+from ....module_utils.records.figures import Figure
+from ....module_utils.records.measurements.checks import JudgedSideEffects
+from ....module_utils.records.measurements.tree import Measurements
+from ....module_utils.records.record import ABSENT
+from ....module_utils.records.shapes import load
 from ....module_utils.records.step import StepRecord
-from ...results.model import Measurements
+from .final_checks import UNREADABLE, checks_in
 
 KEY = "side_effects"
 
 
 def with_side_effects(measurements: Measurements, records: Iterable[StepRecord]) -> Measurements:
     """Return the measurements with each step's side effects. The run's are those of the step that harmed most."""
-    by_step: dict[str, Measurements] = {}
-    for record in records:
-        unreadable = tree_at(record, "measurements.invariants").get("unreadable")
-        incomplete_marker = (
-            {"complete": False, "coverage": "unreadable records in the run's journal"} if unreadable else {}
-        )
-        for key, effects in tree_at(record, f"measurements.{KEY}").items():
-            harmed = {"value": count_at(effects, "harmed"), "unit": "services", **incomplete_marker}
-            by_step[key] = tree_at(effects) | {"harmed": harmed}
+    by_step: dict[str, JudgedSideEffects] = {}
+    for result in checks_in(records):
+        gap = Figure(complete=False, coverage=UNREADABLE) if result.invariants.unreadable else Figure()
+        for key, effects in result.side_effects.items():
+            by_step[key] = load(JudgedSideEffects, effects)
+            by_step[key].harmed = Figure(value=effects.harmed, unit="services") | gap
     if not by_step:
         return measurements
-    worst = max(by_step.values(), key=lambda effects: count_at(effects, "harmed") or 0)
-    steps = {
-        key: tree_at(step) | {KEY: by_step[key]} if key in by_step else step
-        for key, step in tree_at(measurements, "steps").items()
-    }
-    return measurements | {KEY: worst} | ({"steps": steps} if steps else {})
+    worst = max(by_step.values(), key=lambda effects: effects.harmed.value or 0)
+    steps = {key: step | {KEY: by_step[key]} if key in by_step else step for key, step in measurements.steps.items()}
+    return measurements | Measurements(side_effects=worst, steps=steps or ABSENT)
 
 
-def of_steps(measurements: Measurements) -> dict[str, Measurements]:
+def of_steps(measurements: Measurements) -> dict[str, JudgedSideEffects]:
     """Return the side effects by the key of their step. The key is "" if the run has only one such step."""
-    steps = {key: effects for key, step in tree_at(measurements, "steps").items() if (effects := tree_at(step, KEY))}
-    return steps or {"": tree_at(measurements, KEY)}
+    found = {key: step.get(KEY) for key, step in measurements.steps.items()}
+    steps = {key: load(JudgedSideEffects, effects) for key, effects in found.items() if isinstance(effects, dict)}
+    return steps or {"": measurements.side_effects}
