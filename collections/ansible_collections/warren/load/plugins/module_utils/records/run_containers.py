@@ -10,8 +10,8 @@ from collections.abc import Mapping, Sequence
 
 from .container_ids import ServiceRow
 from .figures import Moment
-from .measurements.checks import Unreadable
 from .record import ABSENT, Record
+from .unreadable import Unreadable
 
 Period = tuple[float, t.Optional[float]]  # its end is None if it never ended
 

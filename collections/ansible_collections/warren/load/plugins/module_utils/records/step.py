@@ -11,6 +11,7 @@ from collections.abc import Mapping, Sequence
 from .audit import StepAudit
 from .figures import Text, Whole
 from .record import ABSENT, Record
+from .run_containers import Reported, Retirement, RunContainers, Unreported
 
 
 class Timeout(Record):
@@ -33,6 +34,13 @@ class CallCounts(Record):
     wrong: Mapping[str, int] = ABSENT  # the incorrect replies, by what was wrong
     revived: Whole = ABSENT  # the retired records that were gone from one reply and back in a later one
     checks: CallCounts = ABSENT  # the same for the calls of checks, if any of their failures may be Warren's fault
+
+
+class FoundInContainerd(Record):
+    """What a worker's containerd had of the images that cannot start."""
+
+    images: Sequence[str]
+    containers: Mapping[str, str]  # the state by id
 
 
 class StepRecord(Record):
@@ -58,7 +66,8 @@ class StepRecord(Record):
     # From single phases.
     _acknowledged_at: Sequence[float] = ABSENT  # probe: the Unix times at which the canaries' writes were answered
     _stopping: Sequence[str] = ABSENT  # a rollout: the old containers whose stop the cleanup awaits
-    containers: dict[str, object] = ABSENT  # cleanup: the history of the run's containers
-    _retired: dict[str, object] = ABSENT  # cleanup: the containers that had to stop, by id
-    _unreported: dict[str, object] = ABSENT  # cleanup: those of them that Warren still lists as running
-    _reported: dict[str, object] = ABSENT  # cleanup: until when Warren reported containers as running
+    _containerd: Mapping[str, FoundInContainerd] = ABSENT  # unstartable: by node
+    containers: RunContainers = ABSENT  # cleanup: the history of the run's containers
+    _retired: Mapping[str, Retirement] = ABSENT  # cleanup: the containers that had to stop, by id
+    _unreported: Unreported = ABSENT  # cleanup: those of them that Warren still lists as running
+    _reported: Reported = ABSENT  # cleanup: until when Warren reported containers as running

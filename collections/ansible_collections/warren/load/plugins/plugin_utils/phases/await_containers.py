@@ -8,15 +8,16 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 
 from ...module_utils.api.timers import SCHEDULER_TICK
-from ...module_utils.records.measurement import count_at, counts_at, read, require, rows_at, tree_at, value_at
+from ...module_utils.records.measurement import read, require
 from ...module_utils.records.measurements.services import AwaitResult
+from ...module_utils.records.measurements.tree import Measurements
 from ...module_utils.text.units import number, pluralize, truncate_list
 from ..display.blocks import Note, Table
 from ..display.columns import clean
 from ..measure.containers import probe_figures
 from ..measure.entries import Entry, fact, main_fact
 from ..measure.measures import Measure
-from ..results.model import Measurements, Results
+from ..results.model import Results
 from ..settings.model import Settings
 from . import probe_services, timing
 from .base import NOTE, Arguments, Lines, Phase, Span
@@ -40,38 +41,39 @@ def _scheduler_section(document: Results) -> Iterator[Entry]:
 
     It corresponds to "Test Scheduler Performance" in Warren's load testing guide.
     """
-    measured = document["measurements"]
-    scheduler = tree_at(measured, "await.scheduler")
+    measurements = Measurements(**document["measurements"])  # boundary
+    create, waited = measurements.create, measurements.await_
+    scheduler = waited.scheduler
     if not is_scheduler_test(document["run"].get("phases") or []) or not scheduler:
         return
     yield "Scheduler Burst"
-    services, concurrency = count_at(measured, "create.services"), count_at(measured, "create.concurrency")
-    create_seconds = value_at(measured, "create.duration")
+    services, concurrency = create.services, create.concurrency
+    create_seconds = create.duration
     if services and concurrency:
         duration_text = f", took {number(create_seconds)}s" if create_seconds else ""
         yield fact("Burst", f"{pluralize(services, 'create')}, {concurrency} at a time{duration_text}")
-    expected, unscheduled = read(measured, "await.expected"), read(measured, "await.unscheduled")
-    ticks = int(require(scheduler, "ticks"))
-    if duration := read(scheduler, "duration"):
+    expected, unscheduled = read(waited.expected), read(waited.unscheduled)
+    ticks = int(require(scheduler.ticks))
+    if duration := read(scheduler.duration):
         scheduled = number(expected.value - unscheduled.value) if expected and unscheduled else "?"
         text = f"{scheduled} of {expected} containers after {duration}s"
         yield main_fact("Scheduled", f"{text}, in {pluralize(ticks, 'scheduler tick')}")
-    if rate := read(scheduler, "rate"):
+    if rate := read(scheduler.rate):
         yield main_fact("Scheduling Rate", f"{rate} containers/min")
-    if placement := counts_at(measured, "await.placement"):
-        ready_nodes = count_at(measured, "await.nodes_ready")
+    if placement := waited.placement:
+        ready_nodes = waited.nodes_ready
         ready_text = f" (of {pluralize(ready_nodes, 'ready node')})" if ready_nodes else ""
         yield fact("Placement", ("all on " if len(placement) == 1 else "") + _format_placement(placement) + ready_text)
-    rows = rows_at(scheduler, "rows")
+    rows = scheduler.rows
     if not rows:
         return
     cells = tuple(
         (
             str(tick_number),
-            f"{read(row, 't'):.1f}s",
-            f"{read(row, 'duration')}s",
-            *(str(row[name]) for name in ("services", "containers", "running")),
-            _format_placement(counts_at(row, "nodes"), max_nodes=1),
+            f"{read(row.t):.1f}s",
+            f"{read(row.duration)}s",
+            *map(str, (row.services, row.containers, row.running)),
+            _format_placement(row.nodes, max_nodes=1),
         )
         for tick_number, row in enumerate(rows[:MAX_TICKS_SHOWN], 1)
     )
@@ -80,7 +82,7 @@ def _scheduler_section(document: Results) -> Iterator[Entry]:
         yield Note(f"  and {ticks - MAX_TICKS_SHOWN} more ticks, see results.json", "dim")
 
 
-def _format_placement(placement: dict[str, int], max_nodes: int = 3) -> str:
+def _format_placement(placement: Mapping[str, int], max_nodes: int = 3) -> str:
     """Format container counts by node, fullest first: ``worker-1 480, worker-2 20 and 3 more``.
 
     If there is only one node, return just its name.
@@ -109,7 +111,7 @@ class Await(Phase[AwaitResult]):
     begins = (Create.name, "last_acknowledged")
 
     def gave_up(self, measurements: AwaitResult) -> bool:
-        return measurements.get("settled") is False
+        return measurements.settled is False
 
     def arguments(self, options: StepOptions) -> Arguments:
         return {
@@ -133,10 +135,10 @@ class Await(Phase[AwaitResult]):
         load.awaited = len(load.batches)
 
     def steady_since(self, measurements: AwaitResult) -> float | None:
-        return value_at(measurements, "last_running") if measurements.get("settled") else None
+        return measurements.last_running if measurements.settled else None
 
     def reason_to_give_up(self, measurements: AwaitResult) -> str:
-        lost = count_at(measurements, "lost")
+        lost = measurements.lost
         return f"Warren lost {pluralize(lost, 'acknowledged service')}" if lost else ""
 
     def estimate(self, options: StepOptions) -> Span:
@@ -157,11 +159,11 @@ class Await(Phase[AwaitResult]):
         yield from probe_services.describe(options, spread=False)
 
     def fold(self, run: FoldInput) -> Measurements:
-        measured, probes = tree_at(run.measurements, self.name), probe_figures.probe_metrics(run.of_all_steps())
+        measured, probes = run.measurements.await_, probe_figures.probe_metrics(run.of_all_steps())
         is_burst = [step["phase"] for step in run.steps] == [Create.name, self.name]
         if not (measured and probes):
-            return {}
-        return {self.name: probe_figures.with_overall_latency(measured, probes, with_burst=is_burst)}
+            return Measurements()
+        return Measurements(await_=probe_figures.with_overall_latency(measured, probes, with_burst=is_burst))
 
 
 def _describe_burst(options: StepOptions) -> Lines:

@@ -9,14 +9,16 @@ import collections
 from collections.abc import Iterator
 
 from ...module_utils.generator.workload import GLOBAL
-from ...module_utils.records.measurement import count_at, read, require, tree_at, value_at
+from ...module_utils.records.measurement import read, require
 from ...module_utils.records.measurements.services import CreateResult
+from ...module_utils.records.measurements.tree import Measurements
+from ...module_utils.records.record import ABSENT
 from ...module_utils.text.units import number, pluralize
 from ..measure.calls.invariants import describe_reply_limit
 from ..measure.containers import probe_figures
 from ..measure.entries import Entry, fact, main_fact
 from ..measure.measures import Measure
-from ..results.model import Measurements, Results
+from ..results.model import Results
 from ..settings.model import ServiceKind, Settings
 from . import timing
 from .base import NOTE, Arguments, Lines, Phase, Span
@@ -33,15 +35,16 @@ MAX_KINDS_SHOWN = 5  # the maximum number of service kinds that the run's plan l
 
 def _failing_section(document: Results) -> Iterator[Entry]:
     """Yield the report's section on the services that are expected to fail."""
-    failing = tree_at(document["measurements"], "failing")
+    measurements = Measurements(**document["measurements"])  # boundary
+    failing = measurements.failing
     if not failing:
         return
     yield "Failing Services"
-    yield fact("Watched", f"{pluralize(int(require(failing, 'services')), 'service')} for {read(failing, 'seconds')}s")
-    if replacements := read(failing, "replacements"):
+    yield fact("Watched", f"{pluralize(int(require(failing.services)), 'service')} for {read(failing.seconds)}s")
+    if replacements := read(failing.replacements):
         yield main_fact("Replacements", f"{replacements}/min")
-    age, rate = read(failing, "leak_age"), read(failing, "leak_rate")
-    text = f"{rate}/min; {failing['leaked']} of {failing['records']} records ended over {age}s ago"
+    age, rate = read(failing.leak_age), read(failing.leak_rate)
+    text = f"{rate}/min; {failing.leaked} of {failing.records} records ended over {age}s ago"
     yield main_fact("Leaked Records", text if rate else f"not known: no container ended over {age}s ago")
     if limit := describe_reply_limit(failing):
         yield fact("Reply Size Limit", limit)
@@ -119,27 +122,32 @@ class Create(Phase[CreateResult]):
             )
 
     def conditions(self, measurements: CreateResult) -> dict[str, str | None]:
-        rate = value_at(measurements, "rate_planned")
+        rate = measurements.rate_planned
         return {RATE_CAP: "none" if rate is None else f"{rate:.10g}"}
 
     def services_created(self, measurements: CreateResult) -> int:
-        return count_at(measurements, "created") or 0
+        return measurements.created or 0
 
     def profile_arguments(self, measurements: CreateResult) -> Arguments:
-        return {"first_create": measurements.get("first_sent")}
+        return {"first_create": measurements.first_sent}
 
     def fold(self, run: FoldInput) -> Measurements:
-        measured, probes = tree_at(run.measurements, self.name), probe_figures.probe_metrics(run.of_all_steps())
-        return {self.name: probe_figures.with_overall_rates(measured, probes)} if measured and probes else {}
+        measured, probes = run.measurements.create, probe_figures.probe_metrics(run.of_all_steps())
+        return Measurements(
+            create=probe_figures.with_overall_rates(measured, probes) if measured and probes else ABSENT
+        )
 
-    def salvage(self, step: InterruptedStep) -> Measurements:
+    def salvage(self, step: InterruptedStep) -> CreateResult:
         counts = collections.Counter(str(event.get("event")) for event in step.events)
         sent_times = [require(event, "t") for event in step.events if event.get("event") == "create"]
         reply_times = [require(event, "t") for event in step.events if event.get("event") in ("created", "found")]
-        return {
-            "services": step.options.get("services"),
-            "replicas": step.options.get("replicas"),
-            **{status: counts[status] for status in ("created", "found", "failed", "ambiguous")},
-            "first_sent": min(sent_times, default=None),
-            "last_acknowledged": max(reply_times, default=None),
-        }
+        return CreateResult(
+            services=step.options.get("services"),
+            replicas=step.options.get("replicas"),
+            created=counts["created"],
+            found=counts["found"],
+            failed=counts["failed"],
+            ambiguous=counts["ambiguous"],
+            first_sent=min(sent_times, default=None),
+            last_acknowledged=max(reply_times, default=None),
+        )

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 from ...module_utils.api.timers import RECONCILER_TICK
-from ...module_utils.records.measurement import value_at
 from ...module_utils.records.measurements.services import DeleteResult
 from ...module_utils.text.units import pluralize
 from ..measure.calls import side_effects
@@ -59,5 +58,5 @@ class Delete(Phase[DeleteResult]):
         yield "Deletes", f"{pluralize(count, 'temporary service')} while the others run"
 
     def steady_since(self, measurements: DeleteResult) -> float | None:
-        started, duration = value_at(measurements, "started"), value_at(measurements, "duration")
+        started, duration = measurements.started, measurements.duration
         return None if started is None or duration is None else started + duration

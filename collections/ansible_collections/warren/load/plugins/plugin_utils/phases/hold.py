@@ -8,8 +8,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...module_utils.api.known_defects import RECORDS
-from ...module_utils.records.measurement import count_at, read, tree_at
+from ...module_utils.records.measurement import read
 from ...module_utils.records.measurements.services import HoldResult
+from ...module_utils.records.measurements.tree import Measurements
 from ...module_utils.text.units import pluralize
 from ..measure.entries import Entry, fact, main_fact, percentiles
 from ..measure.measures import Measure
@@ -35,26 +36,26 @@ def too_short_note(remedy: str, *, expected: bool = False) -> tuple[str, str]:
 
 def _section(document: Results) -> Iterator[Entry]:
     """Yield the report's Soak section: how long the load was held, the services replaced, and resource growth."""
-    hold = tree_at(document["measurements"], "hold")
+    measurements = Measurements(**document["measurements"])  # boundary
+    hold, resources = measurements.hold, measurements.resources
     if not hold:
         return
     yield "Soak"
-    yield main_fact("Held", f"{read(hold, 'duration')}s, checked {hold['looks']} times")
-    if lowest_percent := read(hold, "running_least"):
-        yield fact("Fewest Containers Running", f"{lowest_percent}% of {hold['containers']}")
-    if churn := tree_at(hold, "churn"):
-        text = f"{churn['deleted']} deleted, {churn['created']} created in {churn['cycles']} cycles"
-        yield main_fact("Services Replaced", text + (f", {churn['failed']} failed" if churn["failed"] else ""))
-        yield fact("Records Left Behind", f"{churn['records_left']}; the run purged {churn['records_purged']}")
-        yield from percentiles("Create Time", churn["create_time"], "p50 p95 max")
-        yield from percentiles("Create to Running", churn["to_running"], "p50 p95 max")
-    for name, key, unit in (
-        ("Memory", "memory_growth", "MB/min"),
-        ("Goroutines", "goroutines_growth", "/min"),
-        ("Open Files", "open_files_growth", "/min"),
+    yield main_fact("Held", f"{read(hold.duration)}s, checked {hold.looks} times")
+    if lowest_percent := read(hold.running_least):
+        yield fact("Fewest Containers Running", f"{lowest_percent}% of {hold.containers}")
+    if churn := hold.churn:
+        text = f"{churn.deleted} deleted, {churn.created} created in {churn.cycles} cycles"
+        yield main_fact("Services Replaced", text + (f", {churn.failed} failed" if churn.failed else ""))
+        yield fact("Records Left Behind", f"{churn.records_left}; the run purged {churn.records_purged}")
+        yield from percentiles("Create Time", churn.create_time, "p50 p95 max")
+        yield from percentiles("Create to Running", churn.to_running, "p50 p95 max")
+    for name, rate, unit in (
+        ("Memory", resources.memory_growth, "MB/min"),
+        ("Goroutines", resources.goroutines_growth, "/min"),
+        ("Open Files", resources.open_files_growth, "/min"),
     ):
-        rate = tree_at(document["measurements"], f"resources.{key}")
-        text = f"{read(rate)} {unit} ({read(rate, 'low')} to {read(rate, 'high')})" if read(rate) else "not known"
+        text = f"{read(rate)} {unit} ({read(rate.low)} to {read(rate.high)})" if read(rate) else "not known"
         yield fact(f"{name} Grew By", text)
 
 
@@ -136,12 +137,12 @@ class Hold(Phase[HoldResult]):
             )
 
     def services_created(self, measurements: HoldResult) -> int:
-        return count_at(measurements, "churn.created") or 0
+        return measurements.churn.created or 0
 
     def profile_arguments(self, measurements: HoldResult) -> Arguments:
         return {
-            "held_from": measurements.get("started"),
-            "held_to": measurements.get("ended"),
+            "held_from": measurements.started,
+            "held_to": measurements.ended,
             "held_replaced": self.services_created(measurements),
         }
 

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from ...module_utils.api.timers import HEARTBEAT
 from ...module_utils.generator.phases.faults import victims
-from ...module_utils.records.measurement import count_at, read
+from ...module_utils.records.measurement import read
 from ...module_utils.records.measurements.containers import KillContainersResult
 from ...module_utils.text.units import pluralize
 from ..measure.calls import side_effects
@@ -31,8 +31,8 @@ def _section(document: Results) -> Iterator[Entry]:
     if steps := kills(document["measurements"]):
         yield "Killed Containers"
     for key, step in steps.items():
-        killed, unreplaced = count_at(step, "killed") or 0, count_at(step, "unreplaced") or 0
-        time_text = f"{'after' if unreplaced else 'within'} {read(step, 'time')}s"
+        killed, unreplaced = step.killed or 0, step.unreplaced or 0
+        time_text = f"{'after' if unreplaced else 'within'} {read(step.time)}s"
         yield main_fact(key if len(steps) > 1 else "Replaced", f"{killed - unreplaced} of {killed} {time_text}")
 
 
@@ -54,7 +54,7 @@ class KillContainers(Phase[KillContainersResult]):
         return True
 
     def gave_up(self, measurements: KillContainersResult) -> bool:
-        return bool(measurements.get("unreplaced"))
+        return bool(measurements.unreplaced)
 
     def arguments(self, options: StepOptions) -> Arguments:
         return {"interval": max(MIN_POLL, POLL / timing.speed_up(options))}

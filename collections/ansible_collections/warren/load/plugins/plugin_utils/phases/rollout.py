@@ -9,11 +9,13 @@ import abc
 import typing as t
 from collections.abc import Iterator
 
+from ...module_utils.records.measurements.rollouts import RolloutResult
 from ...module_utils.records.measurement import Measurement, read, require
+from ...module_utils.records.measurements.tree import Measurements
 from ..measure.calls import side_effects
 from ..measure.containers import rollouts
 from ..measure.entries import Entry, fact, main_fact
-from ..results.model import Measurements, Results
+from ..results.model import Results
 from ..settings.model import Settings
 from . import timing
 from .base import Arguments, Phase
@@ -51,7 +53,7 @@ def _section(document: Results) -> Iterator[Entry]:
         yield (main_fact if name in steps else fact)(name, text)
 
 
-class RolloutPhase(Phase, abc.ABC):
+class RolloutPhase(Phase[RolloutResult], abc.ABC):
     beside = "never"
     resume = "never"
     needs_services = changes_load = exclusive = True
@@ -61,8 +63,8 @@ class RolloutPhase(Phase, abc.ABC):
     def needs_running(self, step: Step) -> bool:
         return True
 
-    def gave_up(self, measurements: Measurements) -> bool:
-        return measurements.get("running") != measurements.get("desired")
+    def gave_up(self, measurements: RolloutResult) -> bool:
+        return measurements.running != measurements.desired
 
     @abc.abstractmethod
     def change(self, load: PlannedLoad, settings: Settings) -> dict[str, object]:
@@ -96,11 +98,11 @@ class RolloutPhase(Phase, abc.ABC):
         return rollout["await_deadline"] * max(1.0, peak_containers / rollout["containers_created"])
 
     def other_starts(self, measurements: Measurements) -> Iterator[tuple[Measurement, str]]:
-        return ((read(rollout, "started"), key) for key, rollout in rollouts.rollouts(measurements).items())
+        return ((read(rollout.started), key) for key, rollout in rollouts.rollouts(measurements).items())
 
-    def steady_since(self, measurements: Measurements) -> float | None:
-        converged = measurements.get("unconverged") == 0
-        return require(measurements, "started") + require(measurements, "duration") if converged else None
+    def steady_since(self, measurements: RolloutResult) -> float | None:
+        converged = measurements.unconverged == 0
+        return require(measurements.started) + require(measurements.duration) if converged else None
 
 
 def max_stop_seconds(options: StepOptions) -> float:

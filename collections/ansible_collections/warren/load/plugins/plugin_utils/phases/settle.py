@@ -7,11 +7,10 @@ from __future__ import annotations
 
 import copy
 
-from ...module_utils.records.measurement import tree_at
 from ...module_utils.records.measurements.services import SettleResult
+from ...module_utils.records.measurements.tree import Measurements
 from ...module_utils.text.units import pluralize
 from ..measure.rounds import with_caveats
-from ..results.model import Measurements
 from ..settings.model import Settings
 from . import timing
 from .base import NOTE, Arguments, Lines, Phase, Span
@@ -61,13 +60,13 @@ class Settle(Phase[SettleResult]):
 
     def fold(self, run: FoldInput) -> Measurements:
         """Share the caveats between this phase's read latencies and the cleanup's, since only the slower are judged."""
-        phases = {name: copy.deepcopy(tree_at(run.measurements, name)) for name in (self.name, "cleanup")}
-        spreads = [tree_at(measured, "reads.response_time") for measured in phases.values()]
-        for statistic in spreads[0].keys() & spreads[1].keys():
-            figures = [tree_at(spread, statistic) for spread in spreads]
+        settle, cleanup = copy.deepcopy((run.measurements.settle, run.measurements.cleanup))
+        spreads = settle.reads.response_time, cleanup.reads.response_time
+        for statistic in spreads[0].statistics.keys() & spreads[1].statistics.keys():
+            figures = [spread.statistics[statistic] for spread in spreads]
             for spread, figure in zip(spreads, figures, strict=True):
                 spread[statistic] = with_caveats(figure, figures)
-        return {**phases} if all(spreads) else {}
+        return Measurements(settle=settle, cleanup=cleanup) if all(spreads) else Measurements()
 
 
 def _seconds_per_round(options: StepOptions) -> float:

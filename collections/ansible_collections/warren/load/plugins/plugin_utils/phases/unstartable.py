@@ -10,12 +10,13 @@ from pathlib import Path
 
 from ...module_utils.api.images import UNSTARTABLE
 from ...module_utils.generator.phases import unstartable
-from ...module_utils.records.measurement import count_at, read, tree_at
+from ...module_utils.records.measurement import read
 from ...module_utils.records.measurements.containers import UnstartableResult
+from ...module_utils.records.measurements.tree import Measurements
 from ...module_utils.text.units import pluralize
 from ..measure.containers.start_reports import start_report_metrics
 from ..measure.entries import Entry, main_fact
-from ..results.model import Measurements, Results
+from ..results.model import Results
 from ..settings.cluster_facts import SLEEP_IMAGE
 from ..settings.model import Settings
 from .base import Lines, Phase, Span
@@ -24,12 +25,13 @@ from .step import Step, StepOptions
 
 
 def _section(document: Results) -> Iterator[Entry]:
-    step = tree_at(document["measurements"], unstartable.PHASE)
-    if (overdue := count_at(step, "overdue")) is None:
+    measurements = Measurements(**document["measurements"])  # boundary
+    step = measurements.unstartable
+    if (overdue := step.overdue) is None:
         return
-    reported = count_at(step, "reported") or 0
+    reported = step.reported or 0
     yield "Containers That Cannot Start"
-    yield main_fact("Reported", f"{reported} of {reported + overdue} within {read(step, 'timeout')}s")
+    yield main_fact("Reported", f"{reported} of {reported + overdue} within {read(step.timeout)}s")
 
 
 class Unstartable(Phase[UnstartableResult]):
@@ -59,6 +61,5 @@ class Unstartable(Phase[UnstartableResult]):
         yield "Tries", f"{pluralize(len(UNSTARTABLE), 'extra service')} whose containers cannot start"
 
     def fold(self, run: FoldInput) -> Measurements:
-        records = (run.records.get(step["key"], {}) for step in run.steps if step["phase"] == self.name)
-        record = next((record for record in records if "measurements" in record), None)
-        return {self.name: start_report_metrics(record, run.seen.samplers)} if record else {}
+        record = next((record for record in run.of_phase(self.name) if record.measurements is not None), None)
+        return Measurements(unstartable=start_report_metrics(record, run.seen.samplers)) if record else Measurements()

@@ -16,7 +16,9 @@ from collections import Counter, defaultdict
 from ...api.errors import WarrenError
 from ...records import defaults, journal
 from ...records.container_ids import service_histories
-from ...records.figures import Figure, Spread
+from ...records.figures import Spread
+from ...records.measurements.services import AwaitResult, Scheduler, TimelineRow
+from ...records.record import NULL
 from ...records.run_names import index_of, run_id_of
 from ...stats.summaries import censored, number, summary
 from ...text.failure_reasons import generalise
@@ -35,7 +37,6 @@ from ..timing.slow_calls import profile_probes_if_slow
 from ..workload import CAP, CAPPED
 from .await_pace import HollowReports, ProgressMonitor, Unplaced
 from .await_report import (
-    TickRow,
     add_tick_intervals,
     adjust_for_polling,
     container_timeline,
@@ -65,17 +66,6 @@ COLUMNS = (
     *("container", "service", "node", "scheduling_latency_s", "create_to_running_s", "state", "placed_unix_s"),
     *("created_unix_s", "not_running_unix_s", "running_unix_s"),
 )
-
-
-class _SchedulerSummary(t.TypedDict):
-    """Measurements of Warren's scheduler: its periodic passes (ticks), and how fast it placed the containers."""
-
-    ticks: int
-    largest: int
-    placing: Figure
-    rows: list[TickRow]
-    duration: Figure
-    rate: Figure
 
 
 @dataclasses.dataclass(frozen=True)
@@ -280,7 +270,7 @@ class _ContainerTracker:
             "container), and none is running"
         )
 
-    def start_counts(self, demands: dict[Slot, _Demand], nodes: list[NodeRecord]) -> dict[str, object]:
+    def start_counts(self, demands: dict[Slot, _Demand], nodes: list[NodeRecord]) -> AwaitResult:
         """Count the wanted containers that ever ran, and those that ended without running, by node and by error."""
         down_nodes = {node.id for node in nodes if node.status == "down"}  # Warren marks their containers as failed
         failed = {
@@ -290,11 +280,11 @@ class _ContainerTracker:
         }
         ran_counts = Counter(self._ran_in_slot.values())
         errors = Counter(error for container_id in failed if (error := self._ended[container_id][1]))
-        return {
-            "ever_running": sum(min(ran_counts[slot], demand.replicas) for slot, demand in demands.items()),
-            "failed_starts": dict(Counter(failed.values())),
-            "start_errors": dict(errors.most_common(MAX_ERRORS)),
-        }
+        return AwaitResult(
+            ever_running=sum(min(ran_counts[slot], demand.replicas) for slot, demand in demands.items()),
+            failed_starts=dict(Counter(failed.values())),
+            start_errors=dict(errors.most_common(MAX_ERRORS)),
+        )
 
     @property
     def placed(self) -> int:
@@ -473,7 +463,7 @@ class _Wait:
         self._reporter.progress(running, self.expected, "containers", with_brief(self._progress_text, brief), now=now)
 
 
-async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> AwaitResult:
     """Wait for all containers or the deadline. Return the ``await_containers`` module's measurements."""
     observer = Observer(cluster)
     retries = Retries(reporter)
@@ -486,10 +476,11 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     measured = _measurements(wait, times, nodes, options, capped=initial.capped)
     probes = ProbeServices(cluster, options, reporter)
     probed = await probes.finish() if wait.settled and not wait.awaited.lost else None
-    measured["probes"] = probed
+    measured.probes = probed or NULL
     await profile_probes_if_slow(probes, probed, reporter)
     wait.repeat_progress()  # the last line is not about the probes
-    return measured | _clock_caveats(measured, times.impossible)
+    _add_clock_caveats(measured, times.impossible)
+    return measured
 
 
 async def _read_initial_state(
@@ -516,52 +507,54 @@ async def _read_initial_state(
 
 def _measurements(
     wait: _Wait, times: _Times, nodes: list[NodeRecord] | None, options: Options, *, capped: bool
-) -> dict[str, object]:
+) -> AwaitResult:
     """Return the measurements of a wait that has ended. ``capped`` says that the creates ran at their rate limit."""
     tracker = wait.tracker
     rows = _timeline_rows(wait.demands, wait.stamps, tracker)
     scheduler = _scheduler_summary(wait.demands, wait.stamps, tracker)
     create_seconds = (max(wait.stamps.values(), default=0) - min(wait.stamps.values(), default=0)) / 1e9
     # Mark the scheduling rate as capped if the create rate limit accounts for half or more of the scheduling time.
-    if capped and create_seconds >= (scheduler["duration"]["value"] or 0.0) / 2:
-        scheduler["rate"]["capped"] = CAP
+    if capped and create_seconds >= (scheduler.duration.value or 0.0) / 2:
+        scheduler.rate.capped = CAP
     sentences = [] if wait.settled else _why_missing(wait, nodes, times.unscheduled)
     by_node = Counter(record.node_id for record in tracker.records.values() if record.desired_state == "running")
-    return {
-        "expected": wait.expected,
-        "lost": len(wait.awaited.lost),
-        "records": len(tracker.records),
-        "running": tracker.running,
-        "settled": wait.settled,
-        "unscheduled": times.unscheduled,
-        "unplaced_for": wait.unplaced.seconds,
-        "not_running": times.not_running,
-        "ignored_reports": wait.reports.ignored,
-        **tracker.start_counts(wait.demands, nodes or []),
-        "duration": wait.duration,
-        "ended": wait.ended_at,
-        "states": dict(Counter(record.actual_state for record in tracker.records.values()).most_common()),
-        "scheduling_latency": censored(
-            add_tick_intervals(summary(times.scheduling, "s"), scheduler["ticks"]), times.unscheduled_for
+    counts = AwaitResult(
+        expected=wait.expected,
+        lost=len(wait.awaited.lost),
+        records=len(tracker.records),
+        running=tracker.running,
+        settled=wait.settled,
+        unscheduled=times.unscheduled,
+        unplaced_for=wait.unplaced.seconds,
+        not_running=times.not_running,
+        ignored_reports=wait.reports.ignored or NULL,
+    )
+    timings = AwaitResult(
+        duration=wait.duration,
+        ended=wait.ended_at,
+        states=dict(Counter(record.actual_state for record in tracker.records.values()).most_common()),
+        scheduling_latency=censored(
+            add_tick_intervals(summary(times.scheduling, "s"), scheduler.ticks or 0), times.unscheduled_for
         ),
-        "create_to_running": _create_to_running(times),
-        "placement": dict(sorted(by_node.items())),
-        "start_by_node": {node: round(seconds, 3) for node, seconds in sorted(times.slowest_by_node.items())},
-        "create_to_running_resolution": number(times.resolution, "s", len(times.gaps)),
-        "create_to_running_resolution_max": number(max(times.gaps, default=None), "s", len(times.gaps)),
-        "nodes_ready": None if nodes is None else len(ready_workers(nodes)),
-        "ticks": rows,
-        "scheduler": scheduler,
-        "missing": sentences,
-        "polls": wait.poller.looks,
-        "poll_interval": options.interval,
-        "poll_interval_max": wait.longest_interval,
-        "poll_time": wait.poller.time,
-        "poll_share": 100 * wait.poller.time / wait.duration if wait.duration else None,
-        "poll_bytes": wait.poller.bytes,
-        "poll_cpu_estimate": tracker.records_read * DECODE_SECONDS,
-        "last_running": max(tracker.running_at.values(), default=None),
-    }
+        create_to_running=_create_to_running(times),
+        placement=dict(sorted(by_node.items())),
+        start_by_node={node: round(seconds, 3) for node, seconds in sorted(times.slowest_by_node.items())},
+        create_to_running_resolution=number(times.resolution, "s", len(times.gaps)),
+        create_to_running_resolution_max=number(max(times.gaps, default=None), "s", len(times.gaps)),
+        nodes_ready=None if nodes is None else len(ready_workers(nodes)),
+        ticks=rows,
+        scheduler=scheduler,
+        missing=sentences,
+        polls=wait.poller.looks,
+        poll_interval=options.interval,
+        poll_interval_max=wait.longest_interval,
+        poll_time=wait.poller.time,
+        poll_share=100 * wait.poller.time / wait.duration if wait.duration else None,
+        poll_bytes=wait.poller.bytes,
+        poll_cpu_estimate=tracker.records_read * DECODE_SECONDS,
+        last_running=max(tracker.running_at.values(), default=None),
+    )
+    return counts | tracker.start_counts(wait.demands, nodes or []) | timings
 
 
 def _why_missing(wait: _Wait, nodes: list[NodeRecord] | None, unscheduled: int) -> list[str]:
@@ -581,28 +574,25 @@ def _why_missing(wait: _Wait, nodes: list[NodeRecord] | None, unscheduled: int) 
     )
 
 
-def _clock_caveats(measurements: dict[str, t.Any], impossible: int) -> dict[str, t.Any]:
-    """Return overrides for ``measurements`` that flag impossible container timings.
+def _add_clock_caveats(measured: AwaitResult, impossible: int) -> None:
+    """Flag impossible container timings in ``measured``.
 
     ``impossible`` is the number of durations that are negative or too long, for example after a clock adjustment. If
     there are any, the timings are marked as unreliable, so that they cannot pass an objective.
     """
-    overrides: dict[str, t.Any] = {"impossible": impossible}
-    if impossible:
-        caveat = {"complete": False, "coverage": f"the times of {pluralize(impossible, 'container')} are impossible"}
-        for name in ("scheduling_latency", "create_to_running"):
-            overrides[name] = {key: {**figure, **caveat} for key, figure in measurements[name].items()}
-        rate = {
-            **measurements["scheduler"]["rate"],
-            "unjudged": caveat["coverage"],
-        }  # one bad timestamp can skew the rate
-        overrides["scheduler"] = {**measurements["scheduler"], "rate": rate}
-    return overrides
+    measured.impossible = impossible
+    if not impossible:
+        return
+    caveat = f"the times of {pluralize(impossible, 'container')} are impossible"
+    for spread in (measured.scheduling_latency, measured.create_to_running):
+        for figure in spread.statistics.values():
+            figure.complete, figure.coverage = False, caveat
+    measured.scheduler.rate.unjudged = caveat  # one bad timestamp can skew the rate
 
 
 def _timeline_rows(
     demands: dict[Slot, _Demand], stamps: dict[Slot, int], tracker: _ContainerTracker
-) -> list[dict[str, float]]:
+) -> list[TimelineRow]:
     """Return a timeline of the cumulative numbers of created, placed and running containers since the first create.
 
     Creation and placement times come from the leader's timestamps. Start times come from this host's polls.
@@ -619,9 +609,7 @@ def _timeline_rows(
     )
 
 
-def _scheduler_summary(
-    demands: dict[Slot, _Demand], stamps: dict[Slot, int], tracker: _ContainerTracker
-) -> _SchedulerSummary:
+def _scheduler_summary(demands: dict[Slot, _Demand], stamps: dict[Slot, int], tracker: _ContainerTracker) -> Scheduler:
     """Summarize the scheduler's ticks from the leader's timestamps, ignoring replacement containers."""
     first_stamp = min(stamps.values(), default=0)
     first_sent = min((demand.sent for demand in demands.values() if demand.sent is not None), default=first_stamp / 1e9)
@@ -634,14 +622,14 @@ def _scheduler_summary(
     ]
     ticks = scheduler_ticks(placed, [running_at - first_sent for running_at in tracker.running_at.values()])
     duration = max((placed_at for placed_at, _service, _node in placed), default=None)
-    return {
-        "ticks": ticks["count"],
-        "largest": ticks["largest"],
-        "placing": number(ticks["placing"], "s", len(placed)),
-        "rows": ticks["rows"],
-        "duration": number(duration, "s", len(placed)),
-        "rate": number(60 * len(placed) / duration if duration else None, "1/min", len(placed)),
-    }
+    return Scheduler(
+        ticks=ticks["count"],
+        largest=ticks["largest"],
+        placing=number(ticks["placing"], "s", len(placed)),
+        rows=ticks["rows"],
+        duration=number(duration, "s", len(placed)),
+        rate=number(60 * len(placed) / duration if duration else None, "1/min", len(placed)),
+    )
 
 
 def _by_slot(tracker: _ContainerTracker) -> dict[Slot, list[ContainerRecord]]:
@@ -658,10 +646,10 @@ def _create_to_running(times: _Times) -> Spread:
     An unusually long gap between two polls affects only the containers that started during that gap.
     """
     spread = adjust_for_polling(censored(summary(times.to_running, "s"), times.not_running_for), times.resolution)
-    for name, earliest in summary(times.earliest, "s").items():
-        low = spread[name]["low"]
-        if low is not None and earliest["value"] is not None:
-            spread[name]["low"] = min(low, round(earliest["value"], 3))
+    for name, earliest in summary(times.earliest, "s").statistics.items():
+        figure = spread.statistics[name]
+        if figure.low is not None and earliest.value is not None:
+            figure.low = min(figure.low, round(earliest.value, 3))
     return spread
 
 

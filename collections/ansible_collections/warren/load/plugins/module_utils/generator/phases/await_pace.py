@@ -10,6 +10,7 @@ import time
 import typing as t
 
 from ...records import hollow_log
+from ...records.measurements.services import IgnoredReports
 from ..engine.reporter import CAPTURE_LEAD, CAPTURE_SECONDS
 
 if t.TYPE_CHECKING:
@@ -55,13 +56,6 @@ class Unplaced:
         return 0.0 if self._since is None else round(time.monotonic() - self._since, 1)
 
 
-class Unlisted(t.TypedDict):
-    """Containers that Warren lists as pending, ``seconds`` or more after it acknowledged that they run."""
-
-    containers: int
-    seconds: float
-
-
 class HollowReports:
     """Compares Warren's records with the starts that hollow workers have reported in acknowledged heartbeats.
 
@@ -72,7 +66,7 @@ class HollowReports:
         self._fleet_file = fleet_file
         self._read_at = -math.inf
         self._answering_since = math.inf
-        self.ignored: Unlisted | None = None
+        self.ignored: IgnoredReports | None = None
         self.ignored_ids: set[str] = set()
 
     def poll_failed(self) -> None:
@@ -95,7 +89,7 @@ class HollowReports:
         cutoff = sent - max(LISTING_TIME, 2 * slowest)
         unlisted = {key: acks[key] for key in pending_ids if key in acks}
         if unlisted and max(quiet_since, last_miss, *unlisted.values()) <= cutoff:
-            self.ignored = {"containers": len(unlisted), "seconds": round(sent - max(unlisted.values()), 1)}
+            self.ignored = IgnoredReports(containers=len(unlisted), seconds=round(sent - max(unlisted.values()), 1))
             self.ignored_ids = set(unlisted)
 
 

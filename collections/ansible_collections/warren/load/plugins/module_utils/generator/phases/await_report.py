@@ -14,6 +14,8 @@ import statistics
 import typing as t
 from collections import Counter
 
+from ...records.measurement import require
+from ...records.measurements.services import SchedulerTick, TimelineRow
 from ...text.failure_reasons import generalise
 from ...text.units import number, pluralize
 from ..checks.placement import MAX_NODES
@@ -22,9 +24,9 @@ from ..polling.observing import is_running, nanoseconds, ready_workers
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from ...records.figures import Spread
+    from ...records.figures import Figure, Spread
+    from ...records.measurements.services import IgnoredReports
     from ...records.messages import ContainerRecord, NodeRecord
-    from .await_pace import Unlisted
 
 ROW_SECONDS = 5.0  # default number of seconds covered by each row of the container timeline
 LATE_HEARTBEAT_SECONDS = 10.0  # report a node's heartbeat as late after this many seconds
@@ -32,19 +34,6 @@ LATE_HEARTBEAT_SECONDS = 10.0  # report a node's heartbeat as late after this ma
 SCHEDULER_BUSY_SECONDS = 5.0
 MAX_ROWS = 200  # maximum number of timeline rows; in a longer wait, each row covers more time
 PAUSE = 1.0  # a gap of more than this many seconds between placements starts a new scheduler tick
-
-Row = dict[str, float]
-
-
-class TickRow(t.TypedDict):
-    """One scheduler tick: its start, its duration, and the containers that it placed."""
-
-    t: float
-    duration: float
-    containers: int
-    services: int
-    nodes: dict[str, int]
-    running: int
 
 
 class SchedulerTicks(t.TypedDict):
@@ -57,7 +46,7 @@ class SchedulerTicks(t.TypedDict):
     count: int
     largest: int
     placing: float | None
-    rows: list[TickRow]
+    rows: list[SchedulerTick]
 
 
 def seconds_per_row(seconds: float) -> float:
@@ -70,7 +59,7 @@ def seconds_per_row(seconds: float) -> float:
 
 def container_timeline(
     created: Sequence[tuple[float, int]], assigned: Sequence[float], running: Sequence[float]
-) -> list[Row]:
+) -> list[TimelineRow]:
     """Return a timeline of cumulative container counts, as rows of ``{t, created, assigned, running}``.
 
     All times, including ``t``, are in seconds since the first service was created. ``created`` has a (time, replicas)
@@ -83,12 +72,12 @@ def container_timeline(
     for index in range(1, max(1, math.ceil(last_moment / step)) + 1):
         end = index * step
         rows.append(
-            {
-                "t": end,
-                "created": sum(count for moment, count in created if moment <= end),
-                "assigned": sum(moment <= end for moment in assigned),
-                "running": sum(moment <= end for moment in running),
-            }
+            TimelineRow(
+                t=end,
+                created=sum(count for moment, count in created if moment <= end),
+                assigned=sum(moment <= end for moment in assigned),
+                running=sum(moment <= end for moment in running),
+            )
         )
     return rows
 
@@ -110,15 +99,15 @@ def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[
         if previous is None or assignment[1] < previous[1] or assignment[0] - previous[0] > PAUSE:
             groups.append([])
         groups[-1].append(assignment)
-    rows: list[TickRow] = [
-        {
-            "t": group[0][0],
-            "duration": group[-1][0] - group[0][0],
-            "containers": len(group),
-            "services": len({service for _at, service, _node in group}),
-            "nodes": dict(sorted(Counter(node for _at, _service, node in group).items())),
-            "running": sum(moment <= group[-1][0] for moment in running),
-        }
+    rows = [
+        SchedulerTick(
+            t=group[0][0],
+            duration=group[-1][0] - group[0][0],
+            containers=len(group),
+            services=len({service for _at, service, _node in group}),
+            nodes=dict(sorted(Counter(node for _at, _service, node in group).items())),
+            running=sum(moment <= group[-1][0] for moment in running),
+        )
         for group in groups[:MAX_ROWS]
     ]
     waits = [assignment[0] - group[0][0] for group in groups for assignment in group]
@@ -140,14 +129,20 @@ def add_tick_intervals(spread: Spread, count: int, period: float | None = None) 
     and starts one period below the measured value (but not below 0). If the period is unknown, no interval is set.
     The report then says "passes" rather than "ticks", because the scheduler may not run on a timer.
     """
-    for figure in spread.values():
-        if figure["value"] is not None:
-            figure |= {"low": None, "high": None, "effective": count, "coverage": pluralize(count, "pass", "passes")}
-            if period:
-                excess = max(0.0, figure["value"] - period)
-                figure |= {"low": excess, "high": None if figure.get("at_least") else excess + period}
-                figure["coverage"] = f"{pluralize(count, 'tick')} of {number(period)} s"
+    for figure in spread.statistics.values():
+        add_tick_interval(figure, count, period)
     return spread
+
+
+def add_tick_interval(figure: Figure, count: int, period: float | None) -> None:
+    if figure.value is None:
+        return
+    figure.low = figure.high = None
+    figure.effective, figure.coverage = count, pluralize(count, "pass", "passes")
+    if period:
+        figure.low = excess = max(0.0, figure.value - period)
+        figure.high = None if figure.at_least else excess + period
+        figure.coverage = f"{pluralize(count, 'tick')} of {number(period)} s"
 
 
 def adjust_for_polling(spread: Spread, between: float | None) -> Spread:
@@ -159,14 +154,14 @@ def adjust_for_polling(spread: Spread, between: float | None) -> Spread:
     if not between:
         return spread
     digits = 1 - math.floor(math.log10(between))
-    for figure in spread.values():
-        if figure["value"] is not None:
-            low, high = figure["low"], figure["high"]
-            figure["value"] = round(figure["value"], digits)
-            if largest := figure.get("max"):
-                figure["max"] = round(largest, digits)
-            figure["low"] = max(0.0, round((figure["value"] if low is None else low) - between, digits))
-            figure["high"] = None if high is None else round(high, digits)
+    for figure in spread.statistics.values():
+        if figure.value is not None:
+            low, high = figure.low, figure.high
+            figure.value = round(figure.value, digits)
+            if largest := figure.max:
+                figure.max = round(largest, digits)
+            figure.low = max(0.0, round((figure.value if low is None else low) - between, digits))
+            figure.high = None if high is None else round(high, digits)
     return spread
 
 
@@ -227,11 +222,11 @@ def explain_missing(
     return messages + _describe_failures(failed)
 
 
-def describe_ignored_reports(ignored: Unlisted) -> str:
+def describe_ignored_reports(ignored: IgnoredReports) -> str:
+    count = int(require(ignored.containers))
     return (
-        f"Hollow workers reported {pluralize(ignored['containers'], 'container')} as running in acknowledged "
-        f"heartbeats, and Warren kept listing {'it' if ignored['containers'] == 1 else 'them'} as pending for "
-        f"{ignored['seconds']:.0f} s."
+        f"Hollow workers reported {pluralize(count, 'container')} as running in acknowledged heartbeats, and Warren "
+        f"kept listing {'it' if count == 1 else 'them'} as pending for {require(ignored.seconds):.0f} s."
     )
 
 

@@ -15,6 +15,9 @@ import typing as t
 from ...api.errors import WarrenError
 from ...records import journal
 from ...records.container_ids import nodes_of, service_histories
+from ...records.measurements.services import CleanupResult
+from ...records.record import ABSENT
+from ...records.run_containers import RunContainers
 from ...records.run_names import owning_run, run_id_of_canary, run_id_of_claim, run_id_of_node
 from ...records.unreadable import UnreadableTally
 from ...text.units import pluralize
@@ -33,6 +36,7 @@ from ..removal.purge import WRITE_DEADLINE, Cleanup, suppress_container_reports,
 
 if t.TYPE_CHECKING:
     from ...api.cluster import Cluster
+    from ...records.measurements.checks import ReadBack
     from ..engine.reporter import Reporter
 
 
@@ -82,9 +86,17 @@ class Options:
     def read_back(self) -> int:
         return self._read_back if self.one_run and not self.check_mode else 0
 
-    @property
-    def canary_options(self) -> dict[str, t.Any]:
-        return {"seed": self._seed, "own_cluster": self._own_cluster, "long_list": self._long_list}
+    async def read_back_on(self, cluster: Cluster, run_id: str, reporter: Reporter) -> ReadBack:
+        """Run the check of read_back.py with these options."""
+        return await read_back.check(
+            cluster,
+            run_id,
+            reporter,
+            self.read_back,
+            self._seed,
+            own_cluster=self._own_cluster,
+            long_list=self._long_list,
+        )
 
     def owns(self, name: str) -> bool:
         """Return whether the service or node with this name belongs to a run that is being cleaned up."""
@@ -92,7 +104,7 @@ class Options:
         return run_id is not None and (self.all_runs or run_id == self.run_id or run_id in self.runs)
 
 
-async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> CleanupResult:
     """Delete services, purge records and count leftovers. Return the ``cleanup`` module's measurements."""
     started = time.monotonic()
     cleanup = await _prepare_cleanup(cluster, options, reporter)
@@ -109,15 +121,15 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         await release(cluster, cleanup.claims, cleanup.retries)
         text = "no service is removed, and the cluster is released for other runs"
         reporter.progress(0, 0, "records", text, now=True)
-        measured = {"services_vanished": vanished, **read_back_part}
+        measured = CleanupResult(services_vanished=vanished) | read_back_part
     else:
         measured = await _clean_up(cluster, cleanup, options, reporter)
-        measured["services_vanished"] = vanished
+        measured.services_vanished = vanished
         measured |= _leftover_measurements(cleanup, options)
-        measured["duration"] = time.monotonic() - started
-        measured |= cleanup.deletes.measurements()
+        measured.duration = time.monotonic() - started
+        measured.update(cleanup.deletes.measurements())
     if _takes_measurements(options):
-        measured |= checks.measurements()
+        measured.update(checks.measurements())
     return measured
 
 
@@ -143,13 +155,11 @@ async def _inspect(
         reporter.returned["_reported"] = checks.reported_running(hollow=not options.tell_containers)
 
 
-async def _clean_up(cluster: Cluster, cleanup: Cleanup, options: Options, reporter: Reporter) -> dict[str, object]:
+async def _clean_up(cluster: Cluster, cleanup: Cleanup, options: Options, reporter: Reporter) -> CleanupResult:
     """Remove what the runs created, read writes back and release the cluster. Return the counts and the read-back."""
     initial_counts = _initial_counts(cleanup, options)
     if cleanup.left and not options.check_mode:
-        reporter.event(
-            "cleanup", services=initial_counts["services_found"], containers=initial_counts["containers_found"]
-        )
+        reporter.event("cleanup", services=initial_counts.services_found, containers=initial_counts.containers_found)
         reporter.extend()  # on an overloaded manager, the final checks can take the whole deadline
         reporter.allow_extra(SECONDS_PER_RECORD * len(cleanup.containers))
         measuring = cleanup.deletes.measuring() if _takes_measurements(options) else contextlib.nullcontext()
@@ -163,43 +173,41 @@ async def _clean_up(cluster: Cluster, cleanup: Cleanup, options: Options, report
         await _release(cluster, cleanup, options, reporter)
     cleanup.progress(now=True)
     final_counts = _final_counts(cleanup, options)
-    if _takes_measurements(options) and final_counts["containers_left"]:
+    if _takes_measurements(options) and final_counts.containers_left:
         Changes(reporter).take_states(cleanup.containers_left.values(), time.time())
-    reporter.event(
-        "cleaned", services_left=final_counts["services_left"], containers_left=final_counts["containers_left"]
-    )
-    return {**initial_counts, **final_counts, **read_back_part}
+    reporter.event("cleaned", services_left=final_counts.services_left, containers_left=final_counts.containers_left)
+    return initial_counts | final_counts | read_back_part
 
 
-def _leftover_measurements(cleanup: Cleanup, options: Options) -> dict[str, object]:
+def _leftover_measurements(cleanup: Cleanup, options: Options) -> CleanupResult:
     """Return what became of the container records of the deleted services."""
     if not _takes_measurements(options):
-        return {"containers_left_behind": None}
+        return CleanupResult(containers_left_behind=None)
     leftovers = cleanup.leftovers
     fates = leftovers.fates().values()
     # Whether deleted services leave container records behind is unknown until Warren's reconciler has run.
     if options.discard and leftovers.waiting and leftovers.left_behind:
         known_fates = (UNDECIDED if fate == UNTOUCHED else fate for fate in fates)
-        return {"containers_left_behind": None, "fates": count_fates(known_fates)}
-    return {"containers_left_behind": leftovers.left_behind, "fates": count_fates(fates)}
+        return CleanupResult(containers_left_behind=None, fates=count_fates(known_fates))
+    return CleanupResult(containers_left_behind=leftovers.left_behind, fates=count_fates(fates))
 
 
-async def _read_back(cluster: Cluster, cleanup: Cleanup, options: Options, reporter: Reporter) -> dict[str, object]:
-    """Read some writes back, and return ``{"read_back": summary}``, or {} if that is skipped.
+async def _read_back(cluster: Cluster, cleanup: Cleanup, options: Options, reporter: Reporter) -> CleanupResult:
+    """Read some writes back, and return a result with ``read_back``, or an empty one if that is skipped.
 
     It is skipped, among other cases, if it would add services to a cluster that keeps running and does not delete.
     """
     cannot_delete = cleanup.services_left and not (options.claim_only or options.discard)
     if not (options.read_back and options.run_id) or cannot_delete or cleanup.hung or reporter.stopped():
-        return {}
+        return CleanupResult()
     reporter.extend()
-    outcome = await read_back.check(cluster, options.run_id, reporter, options.read_back, **options.canary_options)
-    if not (outcome["removed"] or options.discard):
+    outcome = await options.read_back_on(cluster, options.run_id, reporter)
+    if not (outcome.removed or options.discard):
         if options.claim_only:
             reporter.problems.append("some canary services could not be deleted; cleanup.yml removes them")
         else:
             await _remove(cleanup, options, reporter)
-    return {"read_back": outcome}
+    return CleanupResult(read_back=outcome)
 
 
 async def _prepare_cleanup(cluster: Cluster, options: Options, reporter: Reporter) -> Cleanup:
@@ -224,7 +232,7 @@ async def _new_polled_cleanup(cluster: Cluster, options: Options, reporter: Repo
     return cleanup
 
 
-def _container_history(cleanup: Cleanup, reporter: Reporter, checks: FinalChecks) -> dict[str, object]:
+def _container_history(cleanup: Cleanup, reporter: Reporter, checks: FinalChecks) -> RunContainers:
     """Return the history of the run's containers, for the module's result.
 
     The last poll is written to the journal first, unless ``checks`` has done that.
@@ -235,16 +243,16 @@ def _container_history(cleanup: Cleanup, reporter: Reporter, checks: FinalChecks
     damaged = UnreadableTally()
     events = read_intact(reporter.journal.path, damaged)
     history = RunHistory(events, checks.spread.listed if checks.spread else None)
-    return {
-        "time": now,
-        "running": [record.id for record in cleanup.containers_left.values() if is_running(record)],
-        "services": service_histories(events),
-        "records": container_times(events),
-        "nodes": sorted(set(nodes_of(events).values())),
-        "excused": history.excused_periods(),
-        "killed": list(history.killed),
-        "unreadable": damaged.rows(),
-    }
+    return RunContainers(
+        time=now,
+        running=[record.id for record in cleanup.containers_left.values() if is_running(record)],
+        services=service_histories(events),
+        records=container_times(events),
+        nodes=sorted(set(nodes_of(events).values())),
+        excused=history.excused_periods(),
+        killed=list(history.killed),
+        unreadable=damaged.rows(),
+    )
 
 
 async def _remove(cleanup: Cleanup, options: Options, reporter: Reporter) -> None:
@@ -295,21 +303,21 @@ def _why_records_are_left(cleanup: Cleanup) -> list[str]:
     return reasons
 
 
-def _initial_counts(cleanup: Cleanup, options: Options) -> dict[str, int]:
+def _initial_counts(cleanup: Cleanup, options: Options) -> CleanupResult:
     """Count the services and container records that exist at the start of the cleanup.
 
     When a single run is cleaned up, its probe services are not counted.
     """
     probes = cleanup.probes if options.one_run else set()
     records = (record for record in cleanup.containers_left.values() if record.id not in probes)
-    return {
-        "services_found": len(cleanup.services.keys() - probes),
-        "containers_found": len(cleanup.containers.keys() - probes),
-        "orphans_found": sum(record.service_id not in cleanup.services_left for record in records),
-    }
+    return CleanupResult(
+        services_found=len(cleanup.services.keys() - probes),
+        containers_found=len(cleanup.containers.keys() - probes),
+        orphans_found=sum(record.service_id not in cleanup.services_left for record in records),
+    )
 
 
-def _final_counts(cleanup: Cleanup, options: Options) -> dict[str, t.Any]:
+def _final_counts(cleanup: Cleanup, options: Options) -> CleanupResult:
     """Count the services and container records that were removed, and those that remain.
 
     If the cluster is about to be discarded, the remaining ones are counted as discarded rather than as leftovers. A
@@ -323,24 +331,21 @@ def _final_counts(cleanup: Cleanup, options: Options) -> dict[str, t.Any]:
     top_failure = [
         f"{pluralize(count, 'call')} failed with {error}" for error, count in cleanup.failures.most_common(1)
     ]
-    discarded = {
-        "containers_discarded": records_left,
-        "services_discarded": len(cleanup.services_left - cleanup.undeleted),
-    }
-    return {
-        "services_deleted": len(cleanup.services.keys() - cleanup.services_left - probes),
-        "probes_removed": len(probes),
-        "services_left": len(cleanup.undeleted if options.discard else cleanup.services_left),
-        "containers_purged": cleanup.purged - len(probes & cleanup.containers.keys() - by_warren),
-        "containers_removed_by_warren": len(by_warren - probes),
-        "containers_left": 0 if options.discard else records_left,
-        **(discarded if options.discard else {}),
-        "forced": len(cleanup.forced),
-        "stuck": len(cleanup.stuck),
-        **({"why_left": reasons + top_failure} if reasons else {}),
-        "writes": cleanup.writes,
-        "failures": dict(cleanup.failures.most_common()),
-        "runs": sorted({run_id for name in names if (run_id := owning_run(name)) is not None}),
-        "first_delete": cleanup.first_delete,
-        "last_gone": None if cleanup.left else cleanup.last_gone,
-    }
+    return CleanupResult(
+        services_deleted=len(cleanup.services.keys() - cleanup.services_left - probes),
+        probes_removed=len(probes),
+        services_left=len(cleanup.undeleted if options.discard else cleanup.services_left),
+        containers_purged=cleanup.purged - len(probes & cleanup.containers.keys() - by_warren),
+        containers_removed_by_warren=len(by_warren - probes),
+        containers_left=0 if options.discard else records_left,
+        containers_discarded=records_left if options.discard else ABSENT,
+        services_discarded=len(cleanup.services_left - cleanup.undeleted) if options.discard else ABSENT,
+        forced=len(cleanup.forced),
+        stuck=len(cleanup.stuck),
+        why_left=reasons + top_failure if reasons else ABSENT,
+        writes=cleanup.writes,
+        failures=dict(cleanup.failures.most_common()),
+        runs=sorted({run_id for name in names if (run_id := owning_run(name)) is not None}),
+        first_delete=cleanup.first_delete,
+        last_gone=None if cleanup.left else cleanup.last_gone,
+    )

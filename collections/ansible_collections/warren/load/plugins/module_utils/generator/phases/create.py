@@ -16,6 +16,7 @@ from collections import Counter
 from ...api.errors import text_of
 from ...records import defaults
 from ...records.figures import Figure, Spread
+from ...records.measurements.services import CreateResult
 from ...stats.summaries import rate_number, summary
 from ..engine.arrivals import schedule
 from ..engine.calls import closed_loop, describe_by_type, open_loop
@@ -35,7 +36,6 @@ if t.TYPE_CHECKING:
     from ...api.cluster import Cluster
     from ..engine.reporter import Reporter
 
-STATUSES = ("created", "found", "failed", "ambiguous")
 COLUMNS = ("origin_unix_s", "service", "sent_s", "done_s", "status", "attempts", "id", "error")
 LEAST_DEADLINE = 0.1
 SCHEDULE_TOLERANCE = 1.05  # service creation is on schedule if it takes at most this multiple of the planned duration
@@ -78,7 +78,7 @@ class Options:
         """Return the Workload that defines the services. Raise ValueError if ``kinds`` is invalid."""
         return workload(self.kinds, self.image, self.replicas)
 
-    def journaled(self) -> dict[str, t.Any]:
+    def journaled(self) -> dict[str, object]:
         """Return the options as a dict, for recording in the run's journal."""
         return {**dataclasses.asdict(self), "kinds": [kind.journaled() for kind in self.workload().kinds]}
 
@@ -194,7 +194,7 @@ class _Creator:
         self._reporter.progress(done, total, "services", text, now=done == total)
 
 
-async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> CreateResult:
     """Create services until all exist or the deadline passes. Return the ``create`` module's measurements."""
     # Find the leader and connect to it before any timing starts.
     await Retries(reporter)(lambda: cluster.leader(options.service_deadline))
@@ -219,25 +219,27 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         creator.counts["ambiguous"] += count
         reporter.problems.append(f"{count} creates were not tracked to completion ({failure})")
     causes = Counter(row.error for row in creator.rows if row.status in ("failed", "ambiguous")) + Counter(untracked)
-    return {
-        "services": options.services,
-        "workload": service_mix.digest() if options.kinds else "none",
-        "replicas": options.replicas,
-        **{status: creator.counts[status] for status in STATUSES},
-        "left_out": recording.unsent,
-        "causes": most_frequent(causes),
-        "attempts": sum(row.attempts for row in creator.rows),
-        "retries": sum(max(0, row.attempts - 1) for row in creator.rows),
-        "concurrency": options.concurrency,
-        **_timings(creator, recording, audit, options, reporter),
-        "reads": reads.measurements(),
-        "polls": poller.polls,
-    }
+    counts = CreateResult(
+        services=options.services,
+        workload=service_mix.digest() if options.kinds else "none",
+        replicas=options.replicas,
+        created=creator.counts["created"],
+        found=creator.counts["found"],
+        failed=creator.counts["failed"],
+        ambiguous=creator.counts["ambiguous"],
+        left_out=recording.unsent,
+        causes=most_frequent(causes),
+        attempts=sum(row.attempts for row in creator.rows),
+        retries=sum(max(0, row.attempts - 1) for row in creator.rows),
+        concurrency=options.concurrency,
+    )
+    timings = _timings(creator, recording, audit, options, reporter)
+    return counts | timings | CreateResult(reads=reads.measurements(), polls=poller.polls)
 
 
 def _timings(
     creator: _Creator, recording: Recording, audit: Audit, options: Options, reporter: Reporter
-) -> dict[str, object]:
+) -> CreateResult:
     """Return the rates and times of the creates. If the configured rate was the limit, also journal that."""
     rows = creator.rows
     existing = [row for row in rows if row.status in ("created", "found")]
@@ -248,22 +250,22 @@ def _timings(
     planned_seconds = _planned_time(len(rows), options.rate)
     rate = _rate([row.done for row in existing], first_sent, planned_seconds)
     if _kept_up(rows, options.rate):
-        rate["capped"] = CAP
+        rate.capped = CAP
         reporter.event(CAPPED, first=options.first)
-    return {
-        "rate_planned": options.rate or None,
-        "send_lag": summary(recording.send_lag() if options.rate else [], "ms"),
-        "duration": last_done - first_sent if existing else None,
-        "rate": rate,
-        "stalled": max(stall_seconds, default=0.0),
-        "server_rate": _rate(
+    return CreateResult(
+        rate_planned=options.rate or None,
+        send_lag=summary(recording.send_lag() if options.rate else [], "ms"),
+        duration=last_done - first_sent if existing else None,
+        rate=rate,
+        stalled=max(stall_seconds, default=0.0),
+        server_rate=_rate(
             [row.done - stall for row, stall in zip(existing, stall_seconds, strict=True)], first_sent, planned_seconds
         ),
-        "service_time": _summarize_times(answered.service_time(), len(recording)),
-        "response_time": _summarize_times(answered.response_time() if options.rate else [], len(recording)),
-        "first_sent": creator.start_wall + first_sent if rows else None,
-        "last_acknowledged": creator.start_wall + last_done if existing else None,
-    }
+        service_time=_summarize_times(answered.service_time(), len(recording)),
+        response_time=_summarize_times(answered.response_time() if options.rate else [], len(recording)),
+        first_sent=creator.start_wall + first_sent if rows else None,
+        last_acknowledged=creator.start_wall + last_done if existing else None,
+    )
 
 
 def _planned_time(creates: int, rate: float) -> float:
@@ -292,6 +294,6 @@ def _summarize_times(times: list[float], sent_count: int) -> Spread:
     """
     spread = summary(times, "ms")
     if 0 < len(times) < sent_count:
-        for figure in spread.values():
-            figure |= {"complete": False, "coverage": f"{len(times)} of {sent_count} creates"}
+        for figure in spread.statistics.values():
+            figure.complete, figure.coverage = False, f"{len(times)} of {sent_count} creates"
     return spread

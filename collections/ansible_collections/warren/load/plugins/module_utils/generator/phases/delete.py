@@ -11,6 +11,7 @@ import time
 import typing as t
 
 from ...api.schema import message
+from ...records.measurements.services import DeleteResult
 from ...records.run_names import run_id_of
 from ...text.units import pluralize
 from ..checks import lost_writes
@@ -40,7 +41,7 @@ class Options:
         check_positive(seconds=self.seconds)
 
 
-async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, object]:
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> DeleteResult:
     """Delete the services, poll for ``seconds``, and return the measurements."""
     leader = Observer(cluster, leader_only=True, time_left=reporter.time_left)
     retries, changes = Retries(reporter), Changes(reporter)
@@ -70,4 +71,4 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         reporter.end_early()
     await baseline.compare(leader, reporter)
     await lost_writes.check_leader(cluster, reporter)
-    return {"deleted": len(ids), "started": baseline.since, "duration": time.monotonic() - began}
+    return DeleteResult(deleted=len(ids), started=baseline.since, duration=time.monotonic() - began)

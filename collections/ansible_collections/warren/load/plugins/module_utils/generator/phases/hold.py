@@ -19,6 +19,8 @@ import typing as t
 
 from ...api.errors import WarrenError
 from ...records import defaults
+from ...records.measurements.services import Churn, HoldResult, HoldRow
+from ...records.record import NULL
 from ...records.run_names import index_of, run_id_of
 from ...stats.summaries import number, summary
 from ..checks.placement import Sizes, size_of
@@ -85,7 +87,7 @@ class Options:
         """Return the Workload that defines the services. Raise ValueError if ``kinds`` is invalid."""
         return workload(self.kinds, self.image, self.replicas)
 
-    def journaled(self) -> dict[str, t.Any]:
+    def journaled(self) -> dict[str, object]:
         """Return the options for the run's journal, without the values of environment variables."""
         return {**dataclasses.asdict(self), "kinds": [kind.journaled() for kind in self.workload().kinds]}
 
@@ -134,7 +136,7 @@ class _Hold:
         self.least = 100.0  # the lowest percentage of expected containers seen running
         self.records_last = 0
         self.records_most = 0
-        self.rows: list[dict[str, t.Any]] = []
+        self.rows: list[HoldRow] = []
         self.cycles = self.late_cycles = self.slow_starts = 0
         self.deleted = self.created = self.failed = self.purged = 0
         self.to_running: collections.deque[float] = collections.deque(maxlen=MAX_SAMPLES)
@@ -279,17 +281,17 @@ class _Hold:
         slice_index = min(ROWS - 1, int(self.elapsed / slice_seconds))
         if self.rows and self._slice_index == slice_index:
             row = self.rows[-1]
-            row["services"], row["running"] = min(row["services"], services), min(row["running"], running)
-            row["records"] = max(row["records"], records)
+            row.services, row.running = min(row.services, services), min(row.running, running)
+            row.records = max(row.records, records)
         else:
             self._slice_index = slice_index
             self.rows.append(
-                {
-                    "t": round(slice_index * slice_seconds, 1),
-                    "services": services,
-                    "running": running,
-                    "records": records,
-                }
+                HoldRow(
+                    t=round(slice_index * slice_seconds, 1),
+                    services=services,
+                    running=running,
+                    records=records,
+                )
             )
 
     def report_progress(self, text: str) -> None:
@@ -430,29 +432,29 @@ class _Hold:
             fate, allowed_seconds = UNTOUCHED, 2 * self.longest_removal
         return fate if time.monotonic() - self.orphans[orphan] >= allowed_seconds else UNDECIDED
 
-    def churned(self) -> dict[str, t.Any] | None:
+    def churned(self) -> Churn | None:
         """Return the ``churn`` measurements, or None if churn is off."""
         if not self._options.churn:
             return None
-        fates = count_fates([*self.fates.elements(), *map(self._fate, self.orphans)])
-        records_left = fates[UNTOUCHED] + fates[MARKED]
-        return {
-            "percent": self._options.churn,
-            "interval": self._options.churn_interval,
-            "purge": self._options.purge,
-            "cycles": self.cycles,
-            "late": self.late_cycles,
-            "deleted": self.deleted,
-            "created": self.created,
-            "failed": self.failed,
-            "slow": self.slow_starts,
-            "records_left": records_left,
-            "fates": fates,
-            "records_purged": self.purged,
-            "left_per_service": number(records_left / self.deleted if self.deleted else None, "records", self.deleted),
-            "create_time": summary(self.create_time, "ms"),
-            "to_running": summary(self.to_running, "s"),
-        }
+        fates = [*self.fates.elements(), *map(self._fate, self.orphans)]
+        records_left = sum(fate in (UNTOUCHED, MARKED) for fate in fates)
+        return Churn(
+            percent=self._options.churn,
+            interval=self._options.churn_interval,
+            purge=self._options.purge,
+            cycles=self.cycles,
+            late=self.late_cycles,
+            deleted=self.deleted,
+            created=self.created,
+            failed=self.failed,
+            slow=self.slow_starts,
+            records_left=records_left,
+            fates=count_fates(fates),
+            records_purged=self.purged,
+            left_per_service=number(records_left / self.deleted if self.deleted else None, "records", self.deleted),
+            create_time=summary(self.create_time, "ms"),
+            to_running=summary(self.to_running, "s"),
+        )
 
 
 def _count_running(locations: Iterable[tuple[str, str]], sizes: Sizes, nodes: set[str]) -> collections.Counter[str]:
@@ -473,7 +475,7 @@ def _orphans(cleanup: Cleanup) -> list[ContainerRecord]:
     return [record for record in cleanup.containers_left.values() if record.service_id not in cleanup.services_left]
 
 
-async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> HoldResult:
     """Hold the load, and return the ``hold`` module's measurements."""
     hold = _Hold(cluster, options, reporter)
     await hold.begin()
@@ -484,20 +486,20 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     reporter.ended_early = None
     if duration < options.seconds:
         reporter.end_early()
-    hold.report_progress(f"{hold.rows[-1]['running'] if hold.rows else 0} containers running")
-    return {
-        "seconds": options.seconds,
-        "duration": duration,
-        "started": started,
-        "ended": time.time(),
-        "services": hold.services,
-        "containers": hold.containers,
-        "looks": hold.looks,
-        "failed_looks": hold.failed_looks,
-        "short_looks": hold.short_looks,
-        "running_least": number(hold.least if hold.looks else None, "%", hold.looks),
-        "records_most": hold.records_most,
-        "records_last": hold.records_last,
-        "churn": hold.churned(),
-        "ticks": hold.rows,
-    }
+    hold.report_progress(f"{hold.rows[-1].running if hold.rows else 0} containers running")
+    return HoldResult(
+        seconds=options.seconds,
+        duration=duration,
+        started=started,
+        ended=time.time(),
+        services=hold.services,
+        containers=hold.containers,
+        looks=hold.looks,
+        failed_looks=hold.failed_looks,
+        short_looks=hold.short_looks,
+        running_least=number(hold.least if hold.looks else None, "%", hold.looks),
+        records_most=hold.records_most,
+        records_last=hold.records_last,
+        churn=hold.churned() or NULL,
+        ticks=hold.rows,
+    )

@@ -13,6 +13,7 @@ import typing as t
 from collections import Counter
 
 from ...api.errors import WarrenError
+from ...records.measurements.services import SettleResult
 from ...records.run_names import run_id_of, run_id_of_failing
 from ..checks.final_checks import FinalChecks
 from ..polling.observing import Observer, check_positive, check_run_id, is_running
@@ -47,7 +48,7 @@ class Options:
         return (run_id_of(name) or run_id_of_failing(name)) == self.run_id
 
 
-async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> SettleResult:
     """Delete the services, wait, and count leftovers. Return the ``settle`` module's measurements."""
     started, began = time.monotonic(), time.time()
     cleanup = Cleanup(cluster, options, reporter, silent=True)
@@ -94,17 +95,18 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     deleted = len(cleanup.services) - services_left
     text = f"{deleted} services deleted, {len(records)} container records left"
     reporter.progress(int(options.seconds), int(options.seconds), "s", text, now=True)
-    return {
-        "seconds": options.seconds,
-        "started": began,
-        "deleted": deleted,
-        "services_left": services_left,
-        "records_left": len(records),
-        "orphans": len(orphans),
-        "fates": count_fates((orphans | cleanup.leftovers.fates()).values()),
-        "running": sum(is_running(record) for record in records),
-        "states": dict(Counter(record.actual_state for record in records).most_common()),
-        **cleanup.deletes.measurements(),
-        **checks.measurements(),
-        "duration": time.monotonic() - started,
-    }
+    measured = SettleResult(
+        seconds=options.seconds,
+        started=began,
+        deleted=deleted,
+        services_left=services_left,
+        records_left=len(records),
+        orphans=len(orphans),
+        fates=count_fates((orphans | cleanup.leftovers.fates()).values()),
+        running=sum(is_running(record) for record in records),
+        states=dict(Counter(record.actual_state for record in records).most_common()),
+    )
+    measured.update(cleanup.deletes.measurements())
+    measured.update(checks.measurements())
+    measured.duration = time.monotonic() - started
+    return measured

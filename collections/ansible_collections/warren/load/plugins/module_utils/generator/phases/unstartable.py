@@ -15,6 +15,7 @@ import typing as t
 from ...api.errors import NotFound, WarrenError
 from ...api.images import UNSTARTABLE
 from ...api.timers import HEARTBEAT
+from ...records.measurements.containers import UnstartableContainer, UnstartableResult
 from ...records.run_names import unstartable_name
 from ...text.units import pluralize
 from ..checks.writer import Writer
@@ -118,21 +119,21 @@ class UnstartableTracker:
             for container in self.containers.values()
         )
 
-    def rows(self) -> list[dict[str, object]]:
+    def rows(self) -> list[UnstartableContainer]:
         return [
-            {
-                "id": container.id,
-                "fails_at": container.fails_at,
-                "node": container.node,
-                "state": container.state,
-                "listed_for": round(container.listed_for, 1),
-                "outcome": container.outcome(self._polled_at),
-            }
+            UnstartableContainer(
+                id=container.id,
+                fails_at=container.fails_at,
+                node=container.node,
+                state=container.state,
+                listed_for=round(container.listed_for, 1),
+                outcome=container.outcome(self._polled_at),
+            )
             for container in self.containers.values()
         ]
 
 
-async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, object]:
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> UnstartableResult:
     """Create the services, watch their containers, delete the services, and return the measurements."""
     started, began = time.time(), time.monotonic()
     writer, retries = Writer(reporter), Retries(reporter)
@@ -168,7 +169,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         reporter.progress(ended, total, "containers", f"{ended} of {pluralize(total, 'failed start')} reported")
     if not tracker.is_done:
         reporter.end_early(retries.gone() or "")
-    judged = {"finished": tracker.is_done, "containers": tracker.rows()}
+    judged = UnstartableResult(finished=tracker.is_done, containers=tracker.rows())
     for service in services.values():
         reply = await writer.send(write, DELETE, service.name, {}, service.id)
         if reply.error and not isinstance(reply.error, NotFound):
@@ -177,12 +178,11 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     await poll()
     while not (tracker.is_drained or time.monotonic() >= drain_end or reporter.stopped()):
         await poll()
-    return {
-        **judged,
-        "timeout": TIMEOUT,
-        "container_ids": list(tracker.containers),
-        "service_ids": [service.id for service in services.values()],
-        "service_names": [service.name for service in services.values()],
-        "started": started,
-        "duration": time.monotonic() - began,
-    }
+    return judged | UnstartableResult(
+        timeout=TIMEOUT,
+        container_ids=list(tracker.containers),
+        service_ids=[service.id for service in services.values()],
+        service_names=[service.name for service in services.values()],
+        started=started,
+        duration=time.monotonic() - began,
+    )

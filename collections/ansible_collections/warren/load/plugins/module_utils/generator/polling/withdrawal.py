@@ -20,6 +20,7 @@ if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator
 
     from ...api.cluster import Cluster
+    from ...records.messages import NodeRecord
     from ..engine.reporter import Reporter
 
 POLL_INTERVAL = 1.0
@@ -62,12 +63,12 @@ async def note(cluster: Cluster, reporter: Reporter) -> None:
         _record_withdrawal(await Observer(cluster).nodes(), reporter)
 
 
-async def _list_nodes(cluster: Cluster, role: str) -> list[t.Any]:
+async def _list_nodes(cluster: Cluster, role: str) -> list[NodeRecord]:
     with call_times.unmeasured():
         return list((await cluster.read("ListNodes", message("ListNodesRequest")(role_filter=role))).nodes)
 
 
-def _record_withdrawal(nodes: list[t.Any], reporter: Reporter) -> str:
+def _record_withdrawal(nodes: list[NodeRecord], reporter: Reporter) -> str:
     """If the hollow workers have withdrawn, record a test bed failure and return its text. Otherwise, return ""."""
     if not (services := hollow_nodes.displaced_services(nodes)):
         return ""

@@ -20,6 +20,8 @@ import time
 import typing as t
 from collections import Counter
 
+from ...records.measurements.services import Fates
+
 if t.TYPE_CHECKING:
     from ...records.messages import ContainerRecord
 
@@ -35,7 +37,6 @@ UNTOUCHED = "untouched"  # Warren still wanted it to run
 MARKED = "marked"  # it was marked for shutdown, and stayed although Warren had time to remove it
 UNDECIDED = "undecided"  # the run did not wait long enough to tell
 REMOVED = "removed"
-FATES = (UNTOUCHED, MARKED, UNDECIDED, REMOVED)
 
 
 def removal_time(slowest: float) -> float:
@@ -43,8 +44,11 @@ def removal_time(slowest: float) -> float:
     return max(MAX_REMOVAL_TIME, 2 * slowest)
 
 
-def count_fates(fates: t.Iterable[str]) -> dict[str, int]:
-    return dict.fromkeys(FATES, 0) | Counter(fates)
+def count_fates(fates: t.Iterable[str]) -> Fates:
+    counts = Counter(fates)
+    return Fates(
+        untouched=counts[UNTOUCHED], marked=counts[MARKED], undecided=counts[UNDECIDED], removed=counts[REMOVED]
+    )
 
 
 class Leftovers:

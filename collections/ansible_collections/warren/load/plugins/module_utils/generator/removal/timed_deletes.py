@@ -10,6 +10,8 @@ import time
 import typing as t
 
 from ...api.errors import NotFound, WarrenError
+from ...records.measurements.services import Teardown
+from ...records.record import NULL
 from ...stats.summaries import latency_summary
 from ..timing.slow_calls import SlowCalls
 from ..timing.timed_reads import TimedReads
@@ -79,7 +81,7 @@ class TimedDeletes:
             self._hanging = True
             self._reporter.request_capture("cleanup")
 
-    def measurements(self) -> dict[str, t.Any]:
+    def measurements(self) -> Teardown:
         """Return the latency of the deletes in ms, and the measurements of the concurrent reads.
 
         A service's delete latency runs from the start of the first attempt to the end of the last. If the last
@@ -92,7 +94,7 @@ class TimedDeletes:
             for service, delete in last_attempts.items()
             if not delete.error
         ]
-        return {
-            "delete_time": latency_summary(times, len(last_attempts) - len(times)),
-            "reads": None if self._reads is None else self._reads.measurements(),
-        }
+        return Teardown(
+            delete_time=latency_summary(times, len(last_attempts) - len(times)),
+            reads=NULL if self._reads is None else self._reads.measurements(),
+        )

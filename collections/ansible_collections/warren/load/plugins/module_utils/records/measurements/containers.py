@@ -22,7 +22,7 @@ from ..figures import (
 )
 from ..record import ABSENT, Record
 from ..shapes import Doc, Unit
-from .checks import Unreadable
+from ..unreadable import Unreadable
 
 _ContainersFigure = t.Annotated[Figure, Unit("containers")]
 

@@ -15,16 +15,14 @@ import math
 import typing as t
 
 from ....module_utils.api.timers import HEARTBEAT, WORKER_POLL
-from ....module_utils.records.measurement import texts_at, tree_at, value_at, value_of
-from ...results.model import AnatomyRow, Measurements
+from ....module_utils.records.measurements.tree import Measurements
+from ...results.model import AnatomyRow, Environment, RunDescription
 from ..clocks import Clocks
 from ..rounds import in_rounds
 
-Row = Measurements
 Span = tuple[float, float]
 
 STEPS = ("commit", "scheduler tick", "assignment", "worker poll", "start", "heartbeat", "look")
-WORST_RESOLUTION = "create_to_running_resolution_max"  # the key of the coarsest timing resolution; older runs lack it
 MEANING = {
     "commit": "the create is sent, committed and acknowledged",
     "scheduler tick": "the service waits for the scheduler's next pass",
@@ -36,7 +34,7 @@ MEANING = {
 }
 
 
-def anatomy(measurements: Measurements, run: Measurements, environment: Row) -> list[AnatomyRow]:
+def anatomy(measurements: Measurements, run: RunDescription, environment: Environment) -> list[AnatomyRow]:
     """Return the mean duration in seconds of each stage between a create call and a running container.
 
     Return [] if the run never waited for its containers, or did so in several rounds.
@@ -45,30 +43,27 @@ def anatomy(measurements: Measurements, run: Measurements, environment: Row) -> 
     Warren timer that the stage waits for, if any. The scheduler's period is measured. The workers' periods are known
     only for hollow workers.
     """
-
-    def mean(path: str) -> float | None:
-        return value_at(measurements, f"{path}.mean")
-
-    await_step = tree_at(measurements, "await")
-    commit, scheduling = mean("create.service_time"), mean("await.scheduling_latency")
+    measurements = Measurements(**measurements)  # boundary
+    waited = measurements.await_
+    commit, scheduling = measurements.create.service_time.mean.value, waited.scheduling_latency.mean.value
     if commit is None or scheduling is None or in_rounds(measurements):
         return []
     commit /= 1e3
-    clock_factor = value_of(environment.get("clock_factor")) or 1.0
-    scheduler_period = value_at(measurements, "latency.probes.scheduler_period")
-    to_process = mean("containers.create_to_process")
-    hollow = "hollow" in texts_at(run, "marks") and to_process is None  # hollow workers start no process
+    clock_factor = environment.get("clock_factor") or 1.0
+    scheduler_period = measurements.latency.probes.scheduler_period.value
+    to_process = measurements.containers.create_to_process.mean.value
+    hollow = "hollow" in run.get("marks", ()) and to_process is None  # hollow workers start no process
     timers = {
         "scheduler tick": scheduler_period or 0.0,
         **({"worker poll": WORKER_POLL / clock_factor, "heartbeat": HEARTBEAT / clock_factor} if hollow else {}),
-        "look": value_of(await_step.get(WORST_RESOLUTION) or await_step.get("create_to_running_resolution")) or 0.0,
+        "look": (waited.create_to_running_resolution_max or waited.create_to_running_resolution).value or 0.0,
     }
     bounds: dict[str, Span] = {"commit": (commit, commit)}
-    all_placed = not (await_step.get("unscheduled") or await_step.get("impossible"))
+    all_placed = not (waited.unscheduled or waited.impossible)
     if all_placed:
         # The leader sets a service's creation time at some point during the create call, so only bounds are known.
         commit_to_placed = (scheduling - commit, scheduling)
-        placing = value_at(await_step, "scheduler.placing")
+        placing = waited.scheduler.placing.value
         if placing is None:
             bounds |= _split_bounds(
                 commit_to_placed, {"scheduler tick": scheduler_period or math.inf, "assignment": math.inf}
@@ -77,8 +72,8 @@ def anatomy(measurements: Measurements, run: Measurements, environment: Row) -> 
             tick_wait = (commit_to_placed[0] - placing, commit_to_placed[1] - placing)
             bounds |= _split_bounds(tick_wait, {"scheduler tick": math.inf})
             bounds["assignment"] = (placing, placing)
-    total = mean("await.create_to_running")
-    if all_placed and await_step.get("settled") and total is not None:
+    total = waited.create_to_running.mean.value
+    if all_placed and waited.settled and total is not None:
         placed_to_running = (total - scheduling - commit, total - scheduling)
         if to_process is not None:
             uncertainty = _clock_uncertainty(environment)
@@ -96,7 +91,7 @@ def anatomy(measurements: Measurements, run: Measurements, environment: Row) -> 
     return rows
 
 
-def _clock_uncertainty(environment: Row) -> float:
+def _clock_uncertainty(environment: Environment) -> float:
     """Return the largest uncertainty, in seconds, of any host's clock offset from the generator."""
     return max(Clocks.of_environment(environment).uncertainties.values(), default=0.0)
 

@@ -13,6 +13,7 @@ ignored, unless the cleanup leaves them behind.
 
 from __future__ import annotations
 
+import copy
 import dataclasses
 import math
 import typing as t
@@ -20,14 +21,18 @@ from collections import defaultdict
 from itertools import accumulate, pairwise
 from statistics import median
 
-from ....module_utils.records.figures import Spread
-from ....module_utils.records.measurement import count_at, require, rows_at, text_at, tree_at, value_at
+from ....module_utils.records.container_ids import ServiceRow
+from ....module_utils.records.figures import Figure, Spread
+from ....module_utils.records.measurement import require
+from ....module_utils.records.measurements.containers import ContainerdOutage, Containers, Deaths
+from ....module_utils.records.measurements.tree import Measurements
+from ....module_utils.records.run_containers import RunContainers
+from ....module_utils.records.sampling import Removal, SamplerResult, Watch
+from ....module_utils.records.shapes import load
+from ....module_utils.records.unreadable import Unreadable
 from ....module_utils.stats.summaries import summary
 from ....module_utils.text.units import number, truncate_list
-from ...results.model import Measurements
-from .container_records import RecordedService, RunContainers, Watch
 
-Told = t.Mapping[str, object]
 Step = tuple[float, int]  # (Unix time, container count), or (Unix time, change in the container count)
 
 REPORTED = "as Warren reports"
@@ -75,7 +80,7 @@ class _Records:
     service_of: dict[str, int]  # the index of each container's service
     uptimes: dict[int, ExpectedUptime]
     died: set[str]
-    unreadable: list[Measurements]
+    unreadable: list[Unreadable]
     gaps: list[str]
 
 
@@ -86,24 +91,24 @@ class _Coverage:
     partial_hosts: set[str]  # the hosts on which a container may have ended unseen
     watch_gaps: list[str]  # only the gaps of hosts that were not watched throughout
     gaps: list[str]
-    unreadable: list[Measurements]
+    unreadable: list[Unreadable]
 
 
 def container_metrics(
-    samplers: t.Iterable[Told],
-    run: Told,
-    measurements: Told,
-    removed: t.Iterable[Told],
+    samplers: t.Iterable[SamplerResult],
+    run: RunContainers,
+    measurements: Measurements,
+    removed: t.Iterable[Removal],
     hollow: bool,
     uncertainties: t.Mapping[str, float],
     generator: str,
     workers: t.Iterable[str],
     *,
     mixed: bool,
-) -> Measurements:
+) -> Containers:
     """Return the run's container metrics, such as the numbers of dead and leftover containers.
 
-    Return {} if there are no records, or if all workers are hollow (they run no real containers).
+    It is empty if there are no records, or if all workers are hollow (they run no real containers).
 
     Args:
         samplers: The ``sampler`` module's result for each host, with times on the generator's clock.
@@ -115,15 +120,19 @@ def container_metrics(
         workers: The hosts that should have been monitored.
         mixed: Whether there are real workers besides the hollow ones.
     """
-    watches = {_host(result): t.cast("Watch", result["containerd"]) for result in samplers if result.get("containerd")}
+    samplers = [load(SamplerResult, result) for result in samplers]  # boundary
+    run = load(RunContainers, run)  # boundary
+    measurements = Measurements(**measurements)  # boundary
+    removed = [load(Removal, result) for result in removed]  # boundary
+    watches = {result.item.host: result.containerd for result in samplers if result.containerd}
     if not run or (hollow and not mixed and not watches):
-        return {}
+        return Containers()
     records = _read_records(run, measurements, generator)
     if not watches:
         return _reported_counts(records, measurements)
-    services = records.run["services"]
+    services = records.run.services
     lives = _observed_lives(watches, records, uncertainties)
-    recorded_ends = records.run["records"]["ended"]
+    recorded_ends = records.run.records.ended
     deaths = [life for life in lives if _has_died(life, records.run)]
     workers = {*workers, *watches}
     coverage = _coverage(watches, workers, records)
@@ -132,45 +141,45 @@ def container_metrics(
     slack = 2 * max(uncertainties.values(), default=0.0)
     running = None if hollow else _min_running(completed_lives, records.uptimes, records.run, measurements, slack)
     removed = list(removed)
-    cleanups = [result for result in removed if not result.get("skipped")]
+    cleanups = [result for result in removed if not result.skipped]
     outages = _containerd_outages(watches, cleanups)
-    had_image = {life.host: watches[life.host]["image_at_hand"] for life in lives}
-    report: Measurements = {
-        "hosts": sorted(watches),
-        "running": _annotated_count(running, gaps),
-        "died": _annotated_count(len(deaths) + len(records.died & unseen_ids), gaps),
-        "deaths": _death_rows(deaths, _replacement_delays(lives, services), recorded_ends),
-        "exited": len(deaths) + _count_exits(watches, records.failing_ids | set(records.run.get("killed", ()))),
-        "started": None if gaps or outages or hollow else _count_starts(lives, value_at(measurements, "await.ended")),
-        "never_ended": None if gaps else sum(life.end is None for life in lives),
-        "probes": records.probe_count,
-        "silent": outages,
-        "silent_hosts": _annotated_count(len({row["host"] for row in outages}), coverage.watch_gaps, "nodes"),
-        **_hosts_by_image(had_image),
-        "create_to_process": _with_clock_uncertainty(
+    had_image = {life.host: watches[life.host].image_at_hand for life in lives}
+    cleanup_gaps, cleanup_damage = _cleanup_gaps(workers, removed, cleanups)
+    return Containers(
+        hosts=sorted(watches),
+        running=_annotated_count(running, gaps),
+        died=_annotated_count(len(deaths) + len(records.died & unseen_ids), gaps),
+        deaths=_death_rows(deaths, _replacement_delays(lives, services), recorded_ends),
+        exited=len(deaths) + _count_exits(watches, records.failing_ids | set(records.run.killed)),
+        started=None if gaps or outages or hollow else _count_starts(lives, measurements.await_.ended),
+        never_ended=None if gaps else sum(life.end is None for life in lives),
+        probes=records.probe_count,
+        silent=outages,
+        silent_hosts=_annotated_count(len({row.host for row in outages}), coverage.watch_gaps, "nodes"),
+        cold=sorted(host for host, at_hand in had_image.items() if at_hand is False),
+        warm=sorted(host for host, at_hand in had_image.items() if at_hand),
+        create_to_process=_with_clock_uncertainty(
             summary(_start_delays(lives, services, measurements), "s"),
             max((uncertainties[host] for host in had_image if host in uncertainties), default=None),
         ),
-        "left_running": _total_left(cleanups, "running"),
-        "left_stopped": _total_left(cleanups, "stopped"),
-        "left": _total_left(cleanups, "left"),
-    }
-    cleanup_gaps, cleanup_damage = _cleanup_gaps(workers, removed, cleanups)
-    report["left"] = _annotated_count(count_at(report, "left"), cleanup_gaps + records.gaps)
-    report["unreadable"] = coverage.unreadable + cleanup_damage + records.unreadable
-    return report
+        left_running=_total_left(cleanups, lambda result: result.running),
+        left_stopped=_total_left(cleanups, lambda result: result.stopped),
+        left=_annotated_count(_total_left(cleanups, lambda result: result.left), cleanup_gaps + records.gaps),
+        unreadable=coverage.unreadable + cleanup_damage + records.unreadable,
+    )
 
 
-def _read_records(run: Told, measurements: Told, generator: str) -> _Records:
-    containers = t.cast("RunContainers", dict(run))
-    all_services = containers["services"]
+def _read_records(run: RunContainers, measurements: Measurements, generator: str) -> _Records:
+    all_services = run.services
     probe_count = sum(len(row["ids"]) for row in all_services if row.get("probe"))
     failing_ids = {container for row in all_services if row.get("failing") for container in row["ids"]}
-    containers["services"] = [row for row in all_services if not (row.get("probe") or row.get("failing"))]
-    service_of = {container: index for index, row in enumerate(containers["services"]) for container in row["ids"]}
+    containers = run | RunContainers(
+        services=[row for row in all_services if not (row.get("probe") or row.get("failing"))]
+    )
+    service_of = {container: index for index, row in enumerate(containers.services) for container in row["ids"]}
     uptimes = _expected_uptimes(containers, measurements)
     died = _unexpected_changes("ended", service_of, uptimes, containers)
-    unreadable = [{**row, "host": generator} for row in containers.get("unreadable") or []]
+    unreadable = _on_host(generator, run.unreadable)
     return _Records(
         run=containers,
         probe_count=probe_count,
@@ -183,19 +192,17 @@ def _read_records(run: Told, measurements: Told, generator: str) -> _Records:
     )
 
 
-def _reported_counts(records: _Records, measurements: Told) -> Measurements:
+def _reported_counts(records: _Records, measurements: Measurements) -> Containers:
     """Return the metrics that Warren's records alone provide."""
-    counts = {"running": _min_running(None, records.uptimes, records.run, measurements)}
+    report = Containers()
+    if (running := _min_running(None, records.uptimes, records.run, measurements)) is not None:
+        report.running = _annotated_count(running, records.gaps, source=REPORTED)
     if records.uptimes:
-        counts["died"] = len(records.died)
-        counts["came"] = len(_unexpected_changes("came", records.service_of, records.uptimes, records.run))
-    report: Measurements = {
-        name: _annotated_count(count, records.gaps, source=REPORTED)
-        for name, count in counts.items()
-        if count is not None
-    }
+        came = _unexpected_changes("came", records.service_of, records.uptimes, records.run)
+        report.died = _annotated_count(len(records.died), records.gaps, source=REPORTED)
+        report.came = _annotated_count(len(came), records.gaps, source=REPORTED)
     if records.unreadable:
-        report["unreadable"] = records.unreadable
+        report.unreadable = records.unreadable
     return report
 
 
@@ -204,7 +211,7 @@ def _observed_lives(watches: dict[str, Watch], records: _Records, uncertainties:
     lives = [
         Life(container, host, records.service_of[container], start, end, code, out_of_memory)
         for host, watch in watches.items()
-        for container, start, end, code, out_of_memory in watch["lives"]
+        for container, start, end, code, out_of_memory in watch.lives
         if container in records.service_of
     ]
     return [_end_after_its_cause(life, records.run, uncertainties.get(life.host, 0.0)) for life in lives]
@@ -214,9 +221,9 @@ def _has_died(life: Life, run: RunContainers) -> bool:
     """Return whether a container ended before its service was deleted, and the run itself did not cause that."""
     if life.end is None:
         return False
-    service = run["services"][life.service]
+    service = run.services[life.service]
     # Warren may mark a container as ended during a fault, although the worker stops it only afterwards.
-    earliest_end = min(life.end, run["records"]["ended"].get(life.id, math.inf))
+    earliest_end = min(life.end, run.records.ended.get(life.id, math.inf))
     return (
         life.end < (service["deleted"] or math.inf)
         and not _is_excused(life.id, earliest_end, run)
@@ -228,8 +235,8 @@ def _coverage(watches: dict[str, Watch], workers: set[str], records: _Records) -
     first_due = min((uptime.since for uptime in records.uptimes.values()), default=math.inf)
     unwatched = {host for host in workers if host not in watches or not _watched_throughout(watches[host], first_due)}
     watch_gaps = [f"{truncate_list(sorted(unwatched), 1)} not watched throughout"] if unwatched else []
-    unreadable = [{**row, "host": host} for host, watch in watches.items() for row in watch.get("unreadable") or []]
-    garbled_hosts = {text_at(row, "host") for row in unreadable}
+    unreadable = [row for host, watch in watches.items() for row in _on_host(host, watch.unreadable)]
+    garbled_hosts = {row.host for row in unreadable}
     silent_at_end = {host for host, watch in watches.items() if _is_silent_at_end(watch)}
     event_gaps = [f"no events from {truncate_list(sorted(silent_at_end), 1)} at the end"] if silent_at_end else []
     return _Coverage(
@@ -241,7 +248,7 @@ def _coverage(watches: dict[str, Watch], workers: set[str], records: _Records) -
 
 
 def _is_silent_at_end(watch: Watch) -> bool:
-    return any(end is None for _start, end, _why in watch["silent"])
+    return any(end is None for _start, end, _why in watch.silent)
 
 
 def _complete_lives(lives: list[Life], partial_hosts: set[str], records: _Records) -> tuple[list[Life], set[str]]:
@@ -251,7 +258,7 @@ def _complete_lives(lives: list[Life], partial_hosts: set[str], records: _Record
     """
     certain_ids = {life.id for life in lives if life.end is not None or life.host not in partial_hosts}
     unseen_ids = records.service_of.keys() - certain_ids if partial_hosts else set()
-    recorded_ends = records.run["records"]["ended"]
+    recorded_ends = records.run.records.ended
     completed_lives = [life for life in lives if life.id in certain_ids]
     completed_lives += [
         Life(container, "", records.service_of[container], None, recorded_ends.get(container), None, False)
@@ -260,33 +267,27 @@ def _complete_lives(lives: list[Life], partial_hosts: set[str], records: _Record
     return completed_lives, unseen_ids
 
 
-def _hosts_by_image(had_image: dict[str, bool | None]) -> dict[str, list[str]]:
-    """Return the hosts that lacked the image (``cold``) and those that had it (``warm``)."""
-    return {
-        "cold": sorted(host for host, at_hand in had_image.items() if at_hand is False),
-        "warm": sorted(host for host, at_hand in had_image.items() if at_hand),
-    }
-
-
-def _total_left(cleanups: list[Told], name: str) -> int | None:
+def _total_left(cleanups: list[Removal], count_of: t.Callable[[Removal], int | None]) -> int | None:
     """Return the sum of a leftover count. It is unknown if any host did not report its leftovers."""
-    if not cleanups or any("left" not in result for result in cleanups):
+    if not cleanups or any(result.left is None for result in cleanups):
         return None
-    return sum(int(require(result, name)) for result in cleanups)
+    return sum(int(require(count_of(result))) for result in cleanups)
 
 
-def _cleanup_gaps(workers: set[str], removed: list[Told], cleanups: list[Told]) -> tuple[list[str], list[Measurements]]:
+def _cleanup_gaps(
+    workers: set[str], removed: list[Removal], cleanups: list[Removal]
+) -> tuple[list[str], list[Unreadable]]:
     """Return the gaps in the search for leftovers, and the records that it could not read."""
-    unchecked_hosts = workers - {_host(result) for result in removed}
-    unreadable = [{**row, "host": _host(result)} for result in cleanups for row in rows_at(result, "unreadable")]
+    unchecked_hosts = workers - {result.item.host for result in removed}
+    unreadable = [row for result in cleanups for row in _on_host(result.item.host, result.unreadable)]
     gaps = [f"{truncate_list(sorted(unchecked_hosts), 1)} not checked"] if unchecked_hosts else []
-    gaps += _unreadable_gaps({text_at(row, "host") for row in unreadable})
+    gaps += _unreadable_gaps({row.host for row in unreadable})
     return gaps, unreadable
 
 
 def _end_after_its_cause(life: Life, run: RunContainers, uncertainty: float) -> Life:
     """Return ``life``, with its end moved to a delete, rollout or fault that followed within the clock uncertainty."""
-    service, end = run["services"][life.service], life.end
+    service, end = run.services[life.service], life.end
     if end is None:
         return life
     rollouts = service.get("rollouts", ()) if life.id in service.get("retired", ()) else ()
@@ -302,7 +303,7 @@ def _count_exits(watches: dict[str, Watch], ids: set[str]) -> int:
     return sum(
         container in ids and end is not None
         for watch in watches.values()
-        for container, _start, end, *_exit_details in watch["lives"]
+        for container, _start, end, *_exit_details in watch.lives
     )
 
 
@@ -312,20 +313,18 @@ def _unreadable_gaps(hosts: set[str]) -> list[str]:
 
 def _watched_throughout(watch: Watch, since: float) -> bool:
     """Return whether a host was monitored from time ``since`` until the end of the run."""
-    return watch["since"] is not None and watch["since"] <= since and watch["until"] is None
+    return watch.since is not None and watch.since <= since and watch.until is None
 
 
-def _annotated_count(
-    value: int | None, gaps: list[str], unit: str = "containers", source: str = ""
-) -> int | Measurements | None:
+def _annotated_count(value: int | None, gaps: list[str], unit: str = "containers", source: str = "") -> Figure:
     """Return a count, annotated with its ``source`` and with any ``gaps`` in the observations.
 
     A count with gaps is marked incomplete, so it can fail an objective but not pass it.
     """
     coverage = ", ".join(filter(None, [source, *gaps]))
     if value is None or not coverage:
-        return value
-    return {"value": value, "unit": unit, "low": None, "high": None, "n": 1, "coverage": coverage, "complete": not gaps}
+        return t.cast(Figure, value)  # stored as a bare number, which reads as a Figure
+    return Figure(value=value, unit=unit, low=None, high=None, n=1, coverage=coverage, complete=not gaps)
 
 
 def _with_clock_uncertainty(distribution: Spread, uncertainty: float | None) -> Spread:
@@ -333,26 +332,28 @@ def _with_clock_uncertainty(distribution: Spread, uncertainty: float | None) -> 
 
     If ``uncertainty`` is None, only note that the clocks were not compared.
     """
-    for statistic in distribution.values():
-        if statistic["value"] is not None:
-            statistic["coverage"] = (
+    for statistic in distribution.statistics.values():
+        if statistic.value is not None:
+            statistic.coverage = (
                 "clocks not compared"
                 if uncertainty is None
                 else f"clock offset known to within {number(uncertainty)} s"
             )
-            statistic["low"] = None if statistic["low"] is None else max(0.0, statistic["low"] - (uncertainty or 0.0))
-            statistic["high"] = None if statistic["high"] is None else statistic["high"] + (uncertainty or 0.0)
+            statistic.low = None if statistic.low is None else max(0.0, statistic.low - (uncertainty or 0.0))
+            statistic.high = None if statistic.high is None else statistic.high + (uncertainty or 0.0)
     return distribution
 
 
-def _host(result: Told) -> str:
-    """Return the inventory name of the host that a loop result belongs to."""
-    return text_at(result, "item.host")
+def _on_host(host: str, rows: t.Iterable[Unreadable]) -> list[Unreadable]:
+    located = [copy.copy(row) for row in rows]
+    for row in located:
+        row.host = host
+    return located
 
 
 def _excused_period(container: str, run: RunContainers) -> tuple[float, float]:
     """Return the (start, end) of the period in which a container may be missing. Both are inf if there is none."""
-    since, until = run.get("excused", {}).get(container, (math.inf, None))
+    since, until = run.excused.get(container, (math.inf, None))
     return since, math.inf if until is None else until
 
 
@@ -361,15 +362,15 @@ def _is_excused(container: str, when: float, run: RunContainers) -> bool:
     return since <= when <= until
 
 
-def _expected_uptimes(run: RunContainers, measurements: Told) -> dict[int, ExpectedUptime]:
+def _expected_uptimes(run: RunContainers, measurements: Measurements) -> dict[int, ExpectedUptime]:
     """Return, by service index, the period in which each service's containers should be running.
 
     The period lasts from the end of the await step until the service is deleted.
     """
-    await_end = value_at(measurements, "await.last_running") or 0.0
+    await_end = measurements.await_.last_running or 0.0
     uptimes = {}
-    for index, row in enumerate(run["services"]):
-        until = min(math.nextafter(run["time"], math.inf), row["deleted"] or math.inf)  # include the last poll
+    for index, row in enumerate(run.services):
+        until = min(math.nextafter(require(run.time), math.inf), row["deleted"] or math.inf)  # include the last poll
         peak_running = max((count for at, count in row["running"] if at <= until), default=0)
         if replicas_due := min(peak_running, row["replicas"] or peak_running):
             since = next(at for at, count in row["running"] if count >= replicas_due)
@@ -379,7 +380,10 @@ def _expected_uptimes(run: RunContainers, measurements: Told) -> dict[int, Expec
 
 
 def _unexpected_changes(
-    event: str, service_of: dict[str, int], uptimes: dict[int, ExpectedUptime], run: RunContainers
+    event: t.Literal["came", "ended"],
+    service_of: dict[str, int],
+    uptimes: dict[int, ExpectedUptime],
+    run: RunContainers,
 ) -> set[str]:
     """Return the ids of the containers that unexpectedly appeared or ended after their service was fully running.
 
@@ -388,16 +392,16 @@ def _unexpected_changes(
     """
     return {
         container
-        for container, at in run["records"][event].items()
+        for container, at in (run.records.came if event == "came" else run.records.ended).items()
         if (index := service_of.get(container, -1)) in uptimes
         and at > uptimes[index].since
-        and container not in run["services"][index].get("retired", ())
+        and container not in run.services[index].get("retired", ())
         and not (event == "came" and any(began <= at <= end for began, end, _replicas in uptimes[index].rollouts))
-        and at < (run["services"][index]["deleted"] or math.inf)
+        and at < (run.services[index]["deleted"] or math.inf)
         # A new container may be the replacement of any other of its service.
         and not any(
             _is_excused(candidate, at, run)
-            for candidate in (run["services"][index]["ids"] if event == "came" else [container])
+            for candidate in (run.services[index]["ids"] if event == "came" else [container])
         )
     }
 
@@ -406,7 +410,7 @@ def _min_running(
     lives: list[Life] | None,
     uptimes: dict[int, ExpectedUptime],
     run: RunContainers,
-    measurements: Told,
+    measurements: Measurements,
     slack: float = 0.0,
 ) -> int | None:
     """Return the lowest number of running containers at any time while the services were expected to be up.
@@ -414,14 +418,14 @@ def _min_running(
     If Warren's records and the hosts' observations (``lives``) disagree, the lower count is used.
     ``slack`` is the uncertainty of the hosts' timestamps, in seconds.
     """
-    await_step = tree_at(measurements, "await")
-    expected = count_at(measurements, "await.expected" if "expected" in await_step else "recovery.expected")
+    waited = measurements.await_
+    expected = measurements.recovery.expected if waited.expected is None else waited.expected
     if expected is None:
         return None
     # An excused container counts as running for as long as it may be missing.
-    excused_steps = {index: _excused_steps(run["services"][index], run) for index in uptimes}
+    excused_steps = {index: _excused_steps(run.services[index], run) for index in uptimes}
     missing = _max_missing(
-        {index: _changes(run["services"][index]["running"]) + excused_steps[index] for index in uptimes}, uptimes
+        {index: _changes(run.services[index]["running"]) + excused_steps[index] for index in uptimes}, uptimes
     )
     if lives is not None:
         steps: dict[int, list[Step]] = defaultdict(list)
@@ -432,21 +436,21 @@ def _min_running(
             uptime = uptimes.get(life.service)
             excuse_ends = (when for when, change in excused_steps.get(life.service, ()) if change < 0)
             for begin in (*(since for _wanted, since, _until in uptime.periods()), *excuse_ends) if uptime else ():
-                if run["records"]["came"].get(life.id, math.inf) <= begin < start <= begin + slack:
+                if run.records.came.get(life.id, math.inf) <= begin < start <= begin + slack:
                     start = begin
             steps[life.service].append((start, 1))
             steps[life.service].append((math.inf if life.end is None else life.end, -1))
         missing = max(missing, _max_missing({index: steps[index] + excused_steps[index] for index in uptimes}, uptimes))
-    if not await_step:
+    if not waited:
         return int(expected - missing)
     came_up = min(expected, sum(uptime.wanted for uptime in uptimes.values()))
-    running = int(require(await_step, "running"))
-    if skipped := count_at(measurements, "cleanup.invariants.containers_skipped"):
+    running = int(require(waited.running))
+    if skipped := measurements.cleanup.invariants.containers_skipped:
         running = min(running, expected - skipped)
     return max(0, min(running, came_up - missing)) if missing else running
 
 
-def _excused_steps(service: RecordedService, run: RunContainers) -> list[Step]:
+def _excused_steps(service: ServiceRow, run: RunContainers) -> list[Step]:
     """Return count changes that add each excused container of a service for its excused period."""
     periods = (_excused_period(container, run) for container in service["ids"])
     return [step for since, until in periods if since < math.inf for step in ((since, 1), (until, -1))]
@@ -477,7 +481,7 @@ def _running_totals(steps: list[Step]) -> list[Step]:
 
 def _death_rows(
     deaths: list[Life], replacement_delays: t.Mapping[str, float], recorded_ends: t.Mapping[str, float]
-) -> list[Measurements]:
+) -> list[Deaths]:
     """Group the dead containers by host and exit code, and return one row per group, largest first.
 
     Each row has three medians in seconds: the containers' lifetime, the time until Warren noticed their deaths, and the
@@ -489,7 +493,7 @@ def _death_rows(
     groups: dict[tuple[str, int | None, bool], list[Life]] = defaultdict(list)
     for life in deaths:
         groups[life.host, life.code, life.out_of_memory].append(life)
-    rows: list[Measurements] = []
+    rows = []
     for (host, code, out_of_memory), group in groups.items():
         ages = [life.end - life.start for life in group if life.start is not None and life.end is not None]
         replaced_after = [replacement_delays[life.id] for life in group if life.id in replacement_delays]
@@ -497,22 +501,22 @@ def _death_rows(
             max(0.0, recorded_ends[life.id] - (life.end or 0.0)) for life in group if life.id in recorded_ends
         ]
         rows.append(
-            {
-                "host": host,
-                "exit_code": code,
-                "out_of_memory": out_of_memory,
-                "count": len(group),
-                "age": round(median(ages), 3) if ages else None,
-                "noticed": len(noticed_after),
-                "noticed_after": round(median(noticed_after), 3) if noticed_after else None,
-                "replaced": len(replaced_after),
-                "replaced_after": round(median(replaced_after), 3) if replaced_after else None,
-            }
+            Deaths(
+                host=host,
+                exit_code=code,
+                out_of_memory=out_of_memory,
+                count=len(group),
+                age=round(median(ages), 3) if ages else None,
+                noticed=len(noticed_after),
+                noticed_after=round(median(noticed_after), 3) if noticed_after else None,
+                replaced=len(replaced_after),
+                replaced_after=round(median(replaced_after), 3) if replaced_after else None,
+            )
         )
-    return sorted(rows, key=lambda row: (-require(row, "count"), str(row["host"])))
+    return sorted(rows, key=lambda row: (-row.count, row.host))
 
 
-def _replacement_delays(lives: list[Life], services: list[RecordedService]) -> dict[str, float]:
+def _replacement_delays(lives: list[Life], services: list[ServiceRow]) -> dict[str, float]:
     """Map the id of each ended container to the seconds until its replacement started.
 
     Within a service, the first container to end is matched with the first replacement, and so on.
@@ -539,28 +543,28 @@ def _pop_next_start(start_times: list[float], end: float) -> float | None:
     return next_start
 
 
-def _containerd_outages(watches: dict[str, Watch], cleanups: list[Told]) -> list[Measurements]:
+def _containerd_outages(watches: dict[str, Watch], cleanups: list[Removal]) -> list[ContainerdOutage]:
     """Return a row for each period in which containerd was unresponsive. ``seconds`` is None if it never recovered."""
-    rows: list[Measurements] = [
-        {"host": host, "seconds": None if end is None else round(end - start, 1), "reason": reason}
+    rows = [
+        ContainerdOutage(host=host, seconds=None if end is None else round(end - start, 1), reason=reason)
         for host, watch in watches.items()
-        for start, end, reason in watch["silent"]
+        for start, end, reason in watch.silent
     ]
-    listed_hosts = {row["host"] for row in rows}
+    listed_hosts = {row.host for row in rows}
     return rows + [
-        {"host": _host(result), "seconds": None, "reason": result.get("silent") or result.get("msg") or "unknown"}
+        ContainerdOutage(host=result.item.host, seconds=None, reason=result.silent or str(result.msg or "unknown"))
         for result in cleanups
-        if (result.get("silent") or "left" not in result) and _host(result) not in listed_hosts
+        if (result.silent or result.left is None) and result.item.host not in listed_hosts
     ]
 
 
-def _start_delays(lives: list[Life], services: list[RecordedService], measurements: Told) -> list[float]:
+def _start_delays(lives: list[Life], services: list[ServiceRow], measurements: Measurements) -> list[float]:
     """Return each container's start delay: the seconds from the create call of its service to its process start.
 
     Only the original containers count, not those that started after the await step or after a rollout began. The list
     is empty if the run has no await step.
     """
-    await_end = value_at(measurements, "await.last_running") or 0.0
+    await_end = measurements.await_.last_running or 0.0
     return [
         life.start - sent
         for life in lives

@@ -8,21 +8,23 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from ....module_utils.node.sampler.fleet_stats import COUNTERS
-from ....module_utils.records.measurement import value_at
-from ...results.model import Measurements
+from ....module_utils.records.measurements.resources import HollowStats
+from ....module_utils.records.shapes import load
 
 TOTALS = (*COUNTERS, "nodes", "registered", "containers", "states", "rss_bytes")
 
 
-def merge_stats(fleets: Sequence[Mapping[str, object]]) -> Measurements:
+def merge_stats(fleets: Sequence[HollowStats]) -> HollowStats:
     """Merge the stats of all hollow worker processes.
 
     Counters are summed. All other values come from the process that missed the most heartbeat deadlines.
     """
+    fleets = [load(HollowStats, stats) for stats in fleets]  # boundary
     if not fleets:
-        return {}
-    worst = max(fleets, key=lambda stats: value_at(stats, "missed_deadlines") or 0.0)
-    return {name: _total([stats.get(name) for stats in fleets]) if name in TOTALS else worst[name] for name in worst}
+        return HollowStats()
+    worst = max(fleets, key=lambda stats: stats.missed_deadlines or 0)
+    totals = {name: _total([stats.get(name) for stats in fleets]) for name in worst if name in TOTALS}
+    return worst | load(HollowStats, totals)
 
 
 def _total(values: Sequence[object]) -> object:

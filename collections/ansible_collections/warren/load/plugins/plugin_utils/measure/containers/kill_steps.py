@@ -5,56 +5,63 @@
 
 from __future__ import annotations
 
-import typing as t
 from collections.abc import Sequence
 
 from ....module_utils.generator.phases.faults.victims import PHASE, SIGKILL
-from ....module_utils.records.measurement import rows_at, tree_at
-from ...results.model import Measurements
-from .container_records import Watch
+from ....module_utils.records.measurements.containers import KillContainersResult, ReportedEnd
+from ....module_utils.records.measurements.tree import Measurements
+from ....module_utils.records.record import ABSENT
+from ....module_utils.records.sampling import SamplerResult
+from ....module_utils.records.shapes import load
 
 
-def kills(measurements: Measurements) -> dict[str, Measurements]:
+def kills(measurements: Measurements) -> dict[str, KillContainersResult]:
     """Return the measurements of each `kill_containers` step, by its key."""
-    return _kill_steps_in(tree_at(measurements, "steps")) or _kill_steps_in({PHASE: measurements.get(PHASE)})
+    measurements = Measurements(**measurements)  # boundary
+    last = measurements.kill_containers
+    return _separate_steps(measurements) or ({PHASE: last} if last.killed is not None else {})
 
 
-def _kill_steps_in(steps: Measurements) -> dict[str, Measurements]:
-    return {key: tree_at(step) for key, step in steps.items() if {"killed", "unreplaced"} <= tree_at(step).keys()}
+def _separate_steps(measurements: Measurements) -> dict[str, KillContainersResult]:
+    steps = measurements.steps.items()
+    return {key: load(KillContainersResult, step) for key, step in steps if {"killed", "unreplaced"} <= step.keys()}
 
 
-def with_exit_codes(measurements: Measurements, samplers: Sequence[Measurements]) -> Measurements:
+def with_exit_codes(measurements: Measurements, samplers: Sequence[SamplerResult]) -> Measurements:
     """Add to each step the exit code of the container that got SIGTERM. It is None if there was none, or unknown.
 
     Also count the ends that Warren listed with the wrong state.
     """
-    if not (steps := kills(measurements)):
+    measurements = Measurements(**measurements)  # boundary
+    samplers = [load(SamplerResult, result) for result in samplers]  # boundary
+    if not kills(measurements):
         return measurements
-    codes: dict[object, int | None] = {name: 0 for result in samplers for name in tree_at(result, "_exits")}  # hollow
-    for result in (result for result in samplers if result.get("containerd")):
-        codes |= {name: code for name, _start, _end, code, _oom in t.cast(Watch, result["containerd"])["lives"]}
+    codes: dict[str | None, int | None] = {name: 0 for result in samplers for name in result._exits}  # hollow
+    codes |= {name: code for result in samplers for name, _start, _end, code, _oom in result.containerd.lives}
 
-    def with_exit_code(step: Measurements) -> Measurements:
+    def with_exit_code(step: KillContainersResult) -> KillContainersResult:
         if "terminated" not in step:
             return step
-        with_code = step | {"exit_code": codes.get(step["terminated"])}
+        with_code = step | KillContainersResult(exit_code=codes.get(step.terminated))
         return with_code | _reported_ends(with_code)
 
-    separate_steps = {key: with_exit_code(step) for key, step in steps.items() if key in tree_at(measurements, "steps")}
-    steps_update = {"steps": tree_at(measurements, "steps") | separate_steps} if separate_steps else {}
-    return measurements | steps_update | {PHASE: with_exit_code(tree_at(measurements, PHASE))}
+    completed = measurements | Measurements(kill_containers=with_exit_code(measurements.kill_containers))
+    if steps := _separate_steps(measurements):
+        completed.steps = {**measurements.steps, **{key: with_exit_code(step) for key, step in steps.items()}}
+    return completed
 
 
-def checked_ends(step: Measurements) -> list[Measurements]:
+def checked_ends(step: KillContainersResult) -> list[ReportedEnd]:
     """Return the ends whose right state is known: those after SIGKILL, and one with code 0."""
-    return [end for end in rows_at(step, "ends") if end["signal"] == SIGKILL or step.get("exit_code") == 0]
+    return [end for end in step.ends if end.signal == SIGKILL or step.exit_code == 0]
 
 
-def misreported_ends(step: Measurements) -> list[Measurements]:
-    return [end for end in checked_ends(step) if (end["state"] == "failed") != (end["signal"] == SIGKILL)]
+def misreported_ends(step: KillContainersResult) -> list[ReportedEnd]:
+    return [end for end in checked_ends(step) if (end.state == "failed") != (end.signal == SIGKILL)]
 
 
-def _reported_ends(step: Measurements) -> Measurements:
+def _reported_ends(step: KillContainersResult) -> KillContainersResult:
     checked, wrong = checked_ends(step), misreported_ends(step)
-    counts: Measurements = {"reported": len(checked), "misreported": len(wrong)} if checked else {}
-    return counts | ({"example": wrong[0]["id"]} if wrong else {})
+    if not checked:
+        return KillContainersResult()
+    return KillContainersResult(reported=len(checked), misreported=len(wrong), example=wrong[0].id if wrong else ABSENT)

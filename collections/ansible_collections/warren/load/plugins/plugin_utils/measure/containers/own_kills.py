@@ -6,27 +6,26 @@
 from __future__ import annotations
 
 import math
-import typing as t
 from collections.abc import Iterator, Sequence
 
-from ....module_utils.records.measurement import tree_at, value_at
-from ...results.model import Measurements
-from .container_records import Watch
+from ....module_utils.records.sampling import Removal, SamplerResult, Watch
+from ....module_utils.records.shapes import load
 
 
-def without_own_kills(samplers: Sequence[Measurements], removals: Sequence[Measurements]) -> Iterator[Measurements]:
+def without_own_kills(samplers: Sequence[SamplerResult], removals: Sequence[Removal]) -> Iterator[SamplerResult]:
     """Yield the samplers' results, with each container that the run had to kill recorded as still running.
 
     A sampler keeps recording during the removal, because that first waits for Warren to stop the containers.
     """
-    running_at = {name: value_at(at) for result in removals for name, at in tree_at(result, "_running_at").items()}
+    samplers = [load(SamplerResult, result) for result in samplers]  # boundary
+    removals = [load(Removal, result) for result in removals]  # boundary
+    running_at = {name: at for result in removals for name, at in result._running_at.items()}
     for result in samplers:
-        if not result.get("containerd"):
+        if not result.containerd:
             yield result
             continue
-        watch = t.cast(Watch, result["containerd"])
         lives = []
-        for name, start, end, code, out_of_memory in watch["lives"]:
+        for name, start, end, code, out_of_memory in result.containerd.lives:
             killed = end is not None and end >= (running_at.get(name) or math.inf)
             lives.append((name, start, None if killed else end, None if killed else code, out_of_memory))
-        yield {**result, "containerd": {**watch, "lives": lives}}
+        yield result | SamplerResult(containerd=result.containerd | Watch(lives=lives))

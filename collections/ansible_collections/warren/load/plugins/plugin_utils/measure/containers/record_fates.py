@@ -7,8 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ....module_utils.records.measurement import count_at
-from ...results.model import Measurements
+from ....module_utils.records.measurements.tree import Measurements
 
 
 class Fates(t.NamedTuple):
@@ -23,8 +22,12 @@ class Fates(t.NamedTuple):
 
 def record_fates(measurements: Measurements, phase: t.Literal["cleanup", "settle", "hold.churn"]) -> Fates:
     """Return the counts for the services that a phase deleted. All are 0 if the results do not have them."""
-    untouched, marked, undecided, removed = (
-        count_at(measurements, f"{phase}.fates.{name}") or 0 for name in Fates._fields[:4]
-    )
-    forgotten = min(marked, count_at(measurements, "hollow.limits.forgotten_stops") or 0)
-    return Fates(untouched, marked - forgotten, undecided, removed, forgotten)
+    measurements = Measurements(**measurements)  # boundary
+    fates = {
+        "cleanup": measurements.cleanup.fates,
+        "settle": measurements.settle.fates,
+        "hold.churn": measurements.hold.churn.fates,
+    }[phase]
+    marked = fates.marked or 0
+    forgotten = min(marked, measurements.hollow.limits.get("forgotten_stops", 0))
+    return Fates(fates.untouched or 0, marked - forgotten, fates.undecided or 0, fates.removed or 0, forgotten)

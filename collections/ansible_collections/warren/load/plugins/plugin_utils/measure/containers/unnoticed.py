@@ -15,12 +15,11 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from ....module_utils.api.timers import HEARTBEAT
 from ....module_utils.node.sampler import counters
-from ....module_utils.records.measurement import lookup, rows_at, text_at, tree_at
-from ...results.model import Measurements
-
-if t.TYPE_CHECKING:
-    from ....module_utils.generator.checks.reported import Reported
-    from .container_records import Watch
+from ....module_utils.records.measurements.containers import Containers
+from ....module_utils.records.record import ABSENT
+from ....module_utils.records.run_containers import Reported
+from ....module_utils.records.sampling import SamplerResult
+from ....module_utils.records.shapes import load
 
 # v1.6.0 needs up to 10 s: one tick of the worker's monitor, and one heartbeat.
 TIMEOUT = 30.0
@@ -35,42 +34,41 @@ class Exit(t.NamedTuple):
 
 
 def notice_metrics(
-    samplers: Iterable[Mapping[str, object]],
+    samplers: Iterable[SamplerResult],
     reported: Reported,
     uncertainties: Mapping[str, float],
     hollow_speed_up: float = 1.0,
-) -> Measurements:
+) -> Containers:
     """Return the counts ``noticed`` and ``unnoticed``. A container that ended just before the last poll is neither."""
+    samplers = [load(SamplerResult, result) for result in samplers]  # boundary
+    reported = load(Reported, reported)  # boundary
     noticed = 0
     unnoticed: list[str] = []
     for result in samplers:
-        uncertainty = uncertainties.get(text_at(result, "item.host"), 0.0)
+        uncertainty = uncertainties.get(result.item.host, 0.0)
         for container_exit in _exits(result, hollow_speed_up):
-            if container_exit.container not in reported["containers"]:
+            if container_exit.container not in reported.containers:
                 continue
-            node, last_running, recorded_end = reported["containers"][container_exit.container]
+            node, last_running, recorded_end = reported.containers[container_exit.container]
             margin = HEARTBEAT / container_exit.speed_up
             silences = [(at - margin, at + margin) for at in container_exit.missed_heartbeats]
-            silences += [(since, until or math.inf) for since, until in reported["silences"].get(node, ())]
+            silences += [(since, until or math.inf) for since, until in reported.silences.get(node, ())]
             timeout = max(MIN_TIMEOUT, TIMEOUT / container_exit.speed_up)
             if _in_contact(container_exit.at + uncertainty, last_running or 0.0, silences) > timeout:
                 unnoticed.append(container_exit.container)
             elif recorded_end is not None and container_exit.at - uncertainty <= recorded_end:
                 noticed += 1
-    example = {"example": unnoticed[0]} if unnoticed else {}
-    return {"noticed": noticed, "unnoticed": len(unnoticed), **example}
+    return Containers(noticed=noticed, unnoticed=len(unnoticed), example=unnoticed[0] if unnoticed else ABSENT)
 
 
-def _exits(result: Mapping[str, object], hollow_speed_up: float) -> Iterator[Exit]:
-    misses = t.cast("Mapping[str, Sequence[float]]", tree_at(result, "_missed_heartbeats"))
-    for name, (node, at) in t.cast("Mapping[str, tuple[str, float]]", tree_at(result, "_exits")).items():
-        yield Exit(name, at, misses.get(node, ()), hollow_speed_up)
-    if watch := t.cast("Watch | None", lookup(result, "containerd")):
-        logs = (counters.decode(text_at(row, "counters.heartbeats_failed")) for row in rows_at(result, "rows"))
-        failure_times = [at for log in logs for series in log for at, _count in series]
-        for name, start, end, _code, _out_of_memory in watch["lives"]:
-            if end is not None and end >= (start or 0.0):  # otherwise the worker has restarted it
-                yield Exit(name, end, failure_times)
+def _exits(result: SamplerResult, hollow_speed_up: float) -> Iterator[Exit]:
+    for name, (node, at) in result._exits.items():
+        yield Exit(name, at, result._missed_heartbeats.get(node, ()), hollow_speed_up)
+    logs = (counters.decode(row.counters.heartbeats_failed) for row in result.rows)
+    failure_times = [at for log in logs for series in log for at, _count in series]
+    for name, start, end, _code, _out_of_memory in result.containerd.lives:
+        if end is not None and end >= (start or 0.0):  # otherwise the worker has restarted it
+            yield Exit(name, end, failure_times)
 
 
 def _in_contact(since: float, until: float, silences: Iterable[tuple[float, float]]) -> float:

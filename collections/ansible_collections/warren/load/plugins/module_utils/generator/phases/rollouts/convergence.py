@@ -15,6 +15,8 @@ import dataclasses
 import typing as t
 from collections import defaultdict
 
+from ....records.figures import Figure
+from ....records.measurements.rollouts import RolloutResult
 from ....stats.summaries import number
 from ...polling.observing import ENDED, is_running
 
@@ -23,7 +25,6 @@ if t.TYPE_CHECKING:
 
     from ....records.messages import ContainerRecord
 
-Bounded = dict[str, t.Any]  # a measured value with lower and upper bounds, but no sample count
 # Assume that one replica replaced another without an outage if the two polls are at most this many seconds apart.
 # Workers report a container's start up to 5 s late, so a very short outage cannot be measured anyway.
 MAX_HANDOVER_SECONDS = 1.0
@@ -114,37 +115,35 @@ def by_service(records: Iterable[ContainerRecord]) -> dict[str, list[ContainerRe
     return grouped
 
 
-def time_to_converge(targets: Sequence[RolloutTarget], waited: float) -> Bounded:
+def time_to_converge(targets: Sequence[RolloutTarget], waited: float) -> Figure:
     """Return the seconds until the last service converged. If any never did, return ``waited`` as a lower bound."""
     times = [target.converged for target in targets if target.converged]
     if len(times) < len(targets):
-        return {**_bounded_measurement(waited, "s", waited, None), "at_least": True}
+        return _bounded_measurement(waited, "s", waited, None) | Figure(at_least=True)
     earliest, latest = max(times)
     return _bounded_measurement(latest, "s", earliest, latest)
 
 
-def availability(targets: Sequence[RolloutTarget]) -> dict[str, Bounded]:
+def availability(targets: Sequence[RolloutTarget]) -> RolloutResult:
     """Return the worst availability of any service. The bounds allow for outages that fell between two polls."""
     fewest = min(target.fewest for target in targets)
-    missing = max(min(target.before, target.replicas) - target.fewest for target in targets)
-    missing_bound = max(min(target.before, target.replicas) - target.fewest_bound for target in targets)
+    missing = max(0, *(min(target.before, target.replicas) - target.fewest for target in targets))
+    missing_bound = max(0, *(min(target.before, target.replicas) - target.fewest_bound for target in targets))
     services_down, downtime = sum(not target.fewest for target in targets), max(target.downtime for target in targets)
-    figures = {
-        "fewest_available": _bounded_measurement(
-            fewest, "containers", min(target.fewest_bound for target in targets), fewest
-        ),
-        "most_unavailable": _bounded_measurement(max(0, missing), "containers", max(0, missing), max(0, missing_bound)),
-        "services_down": _bounded_measurement(
-            services_down, "services", services_down, sum(not target.fewest_bound for target in targets)
-        ),
-        "downtime": _bounded_measurement(downtime, "s", downtime, max(target.downtime_bound for target in targets)),
-    }
+    caveat = Figure()
     if unfinished := sum(target.converged is None for target in targets):
-        partial = {"complete": False, "coverage": f"{unfinished} of {len(targets)} services did not finish"}
-        return {name: figure | partial for name, figure in figures.items()}
-    return figures
+        caveat = Figure(complete=False, coverage=f"{unfinished} of {len(targets)} services did not finish")
+    fewest_bound = min(target.fewest_bound for target in targets)
+    down_bound = sum(not target.fewest_bound for target in targets)
+    downtime_bound = max(target.downtime_bound for target in targets)
+    return RolloutResult(
+        fewest_available=_bounded_measurement(fewest, "containers", fewest_bound, fewest) | caveat,
+        most_unavailable=_bounded_measurement(missing, "containers", missing, missing_bound) | caveat,
+        services_down=_bounded_measurement(services_down, "services", services_down, down_bound) | caveat,
+        downtime=_bounded_measurement(downtime, "s", downtime, downtime_bound) | caveat,
+    )
 
 
-def _bounded_measurement(value: float, unit: str, low: float, high: float | None) -> Bounded:
+def _bounded_measurement(value: float, unit: str, low: float, high: float | None) -> Figure:
     """Return a measurement with hard lower and upper bounds, instead of a confidence interval and a sample count."""
-    return {**number(value, unit, low=low, high=high), "n": None}
+    return number(value, unit, low=low, high=high) | Figure(n=None)

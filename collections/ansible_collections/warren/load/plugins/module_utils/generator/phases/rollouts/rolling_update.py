@@ -10,6 +10,7 @@ import typing as t
 
 from ....api.rollout_rpcs import UPDATE
 from ....api.schema import message
+from ....records.measurements.rollouts import RollingUpdateResult
 from ...polling.observing import check_positive, check_run_id
 from .convergence import RolloutTarget
 from .rollout import Rollout
@@ -51,7 +52,7 @@ class Options:
         return name.removesuffix(SUFFIX) if name.endswith(SUFFIX) else name + SUFFIX
 
 
-async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> RollingUpdateResult:
     """Update the services, and return the ``rolling_update`` module's measurements."""
     rollout = Rollout(cluster, options.run_id, options.interval, reporter)
     services = await rollout.wait_for_services()
@@ -66,8 +67,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         lambda target: request(id=target.id, image=target.image, strategy="rolling"),
         options.stop_timeout,
     )
-    return measured | {
-        "images": sorted({target.image for target in targets}),
-        "old_image": sum(target.outdated for target in targets),
-        "same_image": any(options.image_after(service.image) == service.image for service in services),
-    }
+    return RollingUpdateResult(
+        **measured,
+        images=sorted({target.image for target in targets}),
+        old_image=sum(target.outdated for target in targets),
+        same_image=any(options.image_after(service.image) == service.image for service in services),
+    )

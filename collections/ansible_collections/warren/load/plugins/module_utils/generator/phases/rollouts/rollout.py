@@ -13,6 +13,7 @@ from collections import Counter
 
 from ....api.errors import OutcomeUnknown, Unimplemented, WarrenError, without_ids
 from ....api.rollout_rpcs import unsupported_message
+from ....records.measurements.rollouts import RolloutResult
 from ....records.run_names import index_of, run_id_of
 from ....stats.summaries import number, summary
 from ....text.units import pluralize
@@ -110,9 +111,9 @@ class Rollout:
         self,
         targets: Sequence[RolloutTarget],
         method: str,
-        request: Callable[[RolloutTarget], t.Any],
+        request: Callable[[RolloutTarget], object],
         stop_timeout: float,
-    ) -> dict[str, t.Any]:
+    ) -> RolloutResult:
         """Send the requests, poll until the services converge, and return the measurements.
 
         After convergence, wait up to ``stop_timeout`` seconds for the old containers to stop. If that is 0, their
@@ -141,28 +142,30 @@ class Rollout:
         await baseline.compare(self._observer, self._reporter)
         if not stop_timeout:
             self._reporter.returned["_stopping"] = sorted(name for target in targets for name in target.retired)
-        return {
-            "services": len(targets),
-            "before": sum(target.before for target in targets),
-            "desired": sum(target.replicas for target in targets),
-            "running": sum(len(target.available) for target in targets),
-            "updated": sum(target.updated for target in targets),
-            "unconverged": len(targets) - len(converged),
-            "unplaced_for": self._unplaced.seconds,
-            "refused": len(self._refused),
-            "causes": most_frequent(Counter(str(without_ids(str(error))) for error in self._refused.values())),
-            "request_time": summary(self._request_times, "ms"),
-            "time": time_to_converge(targets, max(0.0, self._polled_at - self._origin)),
-            **availability(targets),
-            "retired": sum(len(target.retired) for target in targets),
-            "not_stopped": sum(target.stopping for target in targets) if stop_timeout else None,
-            "resolution": number(self._resolution, "s"),
-            "started": started,
-            "duration": duration,
-        }
+        convergence = RolloutResult(
+            services=len(targets),
+            before=sum(target.before for target in targets),
+            desired=sum(target.replicas for target in targets),
+            running=sum(len(target.available) for target in targets),
+            updated=sum(target.updated for target in targets),
+            unconverged=len(targets) - len(converged),
+            unplaced_for=self._unplaced.seconds,
+            refused=len(self._refused),
+            causes=most_frequent(Counter(str(without_ids(str(error))) for error in self._refused.values())),
+            request_time=summary(self._request_times, "ms"),
+            time=time_to_converge(targets, max(0.0, self._polled_at - self._origin)),
+        )
+        stops = RolloutResult(
+            retired=sum(len(target.retired) for target in targets),
+            not_stopped=sum(target.stopping for target in targets) if stop_timeout else None,
+            resolution=number(self._resolution, "s"),
+            started=started,
+            duration=duration,
+        )
+        return convergence | availability(targets) | stops
 
     async def _send(
-        self, pending: t.Iterator[RolloutTarget], writes: RolloutWrites, request: Callable[[RolloutTarget], t.Any]
+        self, pending: t.Iterator[RolloutTarget], writes: RolloutWrites, request: Callable[[RolloutTarget], object]
     ) -> None:
         for target in pending:
             sent = time.monotonic()
@@ -179,7 +182,7 @@ class Rollout:
                 await writes.read_back(target)
 
     async def _watch(
-        self, targets: Sequence[RolloutTarget], sending: asyncio.Future[t.Any], started: float, stop_timeout: float
+        self, targets: Sequence[RolloutTarget], sending: asyncio.Future[list[None]], started: float, stop_timeout: float
     ) -> None:
         reporter = self._reporter
         with reporter.table(COLUMNS) as table:

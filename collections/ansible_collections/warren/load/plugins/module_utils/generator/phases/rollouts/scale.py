@@ -18,6 +18,7 @@ from .rollout import Rollout
 
 if t.TYPE_CHECKING:
     from ....api.cluster import Cluster
+    from ....records.measurements.rollouts import RolloutResult
     from ...engine.reporter import Reporter
 
 DOUBLE, INITIAL = "double", "initial"
@@ -54,7 +55,7 @@ class Options:
             raise ValueError(f"to: {self.to!r} is invalid; {error}") from None
 
 
-async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> RolloutResult:
     """Resize the replicated services, and return the ``scale`` module's measurements."""
     rollout = Rollout(cluster, options.run_id, options.interval, reporter)
     creates = (event for event in journal.read(reporter.journal.path) if event.get("event") == "create")
