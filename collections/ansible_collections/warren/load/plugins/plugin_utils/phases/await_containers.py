@@ -11,6 +11,7 @@ from ...module_utils.api.timers import SCHEDULER_TICK
 from ...module_utils.records.measurement import read, require
 from ...module_utils.records.measurements.services import AwaitResult
 from ...module_utils.records.measurements.tree import Measurements
+from ...module_utils.records.shapes import load
 from ...module_utils.text.units import number, pluralize, truncate_list
 from ..display.blocks import Note, Table
 from ..display.columns import clean
@@ -41,7 +42,7 @@ def _scheduler_section(document: Results) -> Iterator[Entry]:
 
     It corresponds to "Test Scheduler Performance" in Warren's load testing guide.
     """
-    measurements = Measurements(**document["measurements"])  # boundary
+    measurements = load(Measurements, document["measurements"])  # boundary
     create, waited = measurements.create, measurements.await_
     scheduler = waited.scheduler
     if not is_scheduler_test(document["run"].get("phases") or []) or not scheduler:

@@ -13,6 +13,7 @@ from ...module_utils.records.measurement import read, require
 from ...module_utils.records.measurements.services import CreateResult
 from ...module_utils.records.measurements.tree import Measurements
 from ...module_utils.records.record import ABSENT
+from ...module_utils.records.shapes import load
 from ...module_utils.text.units import number, pluralize
 from ..measure.calls.invariants import describe_reply_limit
 from ..measure.containers import probe_figures
@@ -35,7 +36,7 @@ MAX_KINDS_SHOWN = 5  # the maximum number of service kinds that the run's plan l
 
 def _failing_section(document: Results) -> Iterator[Entry]:
     """Yield the report's section on the services that are expected to fail."""
-    measurements = Measurements(**document["measurements"])  # boundary
+    measurements = load(Measurements, document["measurements"])  # boundary
     failing = measurements.failing
     if not failing:
         return

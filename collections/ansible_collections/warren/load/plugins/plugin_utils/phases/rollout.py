@@ -9,8 +9,8 @@ import abc
 import typing as t
 from collections.abc import Iterator
 
-from ...module_utils.records.measurements.rollouts import RolloutResult
 from ...module_utils.records.measurement import Measurement, read, require
+from ...module_utils.records.measurements.rollouts import RolloutResult
 from ...module_utils.records.measurements.tree import Measurements
 from ..measure.calls import side_effects
 from ..measure.containers import rollouts

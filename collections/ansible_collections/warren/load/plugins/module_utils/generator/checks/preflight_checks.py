@@ -193,7 +193,7 @@ def _worker_errors(view: ClusterView, required: Requirements) -> Iterator[str]:
         )
 
 
-def _missing_workers_suffix(ready: list[str], required: Requirements) -> str:
+def _missing_workers_suffix(ready: Sequence[str], required: Requirements) -> str:
     """Return a message suffix that names the missing workers.
 
     Return "" if none is missing, or if all are, which suggests that the cluster's node names differ from the

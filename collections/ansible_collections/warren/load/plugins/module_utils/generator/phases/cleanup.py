@@ -15,10 +15,12 @@ import typing as t
 from ...api.errors import WarrenError
 from ...records import journal
 from ...records.container_ids import nodes_of, service_histories
+from ...records.measurements.checks import ReadBack
 from ...records.measurements.services import CleanupResult
 from ...records.record import ABSENT
 from ...records.run_containers import RunContainers
 from ...records.run_names import owning_run, run_id_of_canary, run_id_of_claim, run_id_of_node
+from ...records.shapes import load
 from ...records.unreadable import UnreadableTally
 from ...text.units import pluralize
 from ..checks import canaries, read_back
@@ -36,7 +38,6 @@ from ..removal.purge import WRITE_DEADLINE, Cleanup, suppress_container_reports,
 
 if t.TYPE_CHECKING:
     from ...api.cluster import Cluster
-    from ...records.measurements.checks import ReadBack
     from ..engine.reporter import Reporter
 
 
@@ -202,6 +203,7 @@ async def _read_back(cluster: Cluster, cleanup: Cleanup, options: Options, repor
         return CleanupResult()
     reporter.extend()
     outcome = await options.read_back_on(cluster, options.run_id, reporter)
+    outcome = load(ReadBack, outcome)  # boundary
     if not (outcome.removed or options.discard):
         if options.claim_only:
             reporter.problems.append("some canary services could not be deleted; cleanup.yml removes them")

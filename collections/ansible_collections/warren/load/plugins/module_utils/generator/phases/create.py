@@ -17,6 +17,7 @@ from ...api.errors import text_of
 from ...records import defaults
 from ...records.figures import Figure, Spread
 from ...records.measurements.services import CreateResult
+from ...records.record import NULL
 from ...stats.summaries import rate_number, summary
 from ..engine.arrivals import schedule
 from ..engine.calls import closed_loop, describe_by_type, open_loop
@@ -234,7 +235,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> CreateR
         concurrency=options.concurrency,
     )
     timings = _timings(creator, recording, audit, options, reporter)
-    return counts | timings | CreateResult(reads=reads.measurements(), polls=poller.polls)
+    return counts | timings | CreateResult(reads=reads.measurements() or NULL, polls=poller.polls)
 
 
 def _timings(

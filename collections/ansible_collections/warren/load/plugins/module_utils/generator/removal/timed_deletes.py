@@ -96,5 +96,5 @@ class TimedDeletes:
         ]
         return Teardown(
             delete_time=latency_summary(times, len(last_attempts) - len(times)),
-            reads=NULL if self._reads is None else self._reads.measurements(),
+            reads=(self._reads.measurements() if self._reads else None) or NULL,
         )

@@ -122,7 +122,7 @@ def container_metrics(
     """
     samplers = [load(SamplerResult, result) for result in samplers]  # boundary
     run = load(RunContainers, run)  # boundary
-    measurements = Measurements(**measurements)  # boundary
+    measurements = load(Measurements, measurements)  # boundary
     removed = [load(Removal, result) for result in removed]  # boundary
     watches = {result.item.host: result.containerd for result in samplers if result.containerd}
     if not run or (hollow and not mixed and not watches):
@@ -516,7 +516,7 @@ def _death_rows(
     return sorted(rows, key=lambda row: (-row.count, row.host))
 
 
-def _replacement_delays(lives: list[Life], services: list[ServiceRow]) -> dict[str, float]:
+def _replacement_delays(lives: list[Life], services: t.Sequence[ServiceRow]) -> dict[str, float]:
     """Map the id of each ended container to the seconds until its replacement started.
 
     Within a service, the first container to end is matched with the first replacement, and so on.
@@ -558,7 +558,7 @@ def _containerd_outages(watches: dict[str, Watch], cleanups: list[Removal]) -> l
     ]
 
 
-def _start_delays(lives: list[Life], services: list[ServiceRow], measurements: Measurements) -> list[float]:
+def _start_delays(lives: list[Life], services: t.Sequence[ServiceRow], measurements: Measurements) -> list[float]:
     """Return each container's start delay: the seconds from the create call of its service to its process start.
 
     Only the original containers count, not those that started after the await step or after a rollout began. The list

@@ -16,7 +16,7 @@ from ....module_utils.text.units import number, pluralize
 
 def rollouts(measurements: Measurements) -> dict[str, RolloutResult]:
     """Return the measurements of each rollout step by its key, in the order in which the steps ran."""
-    measurements = Measurements(**measurements)  # boundary
+    measurements = load(Measurements, measurements)  # boundary
     steps = {key: _as_rollout(step) for key, step in measurements.steps.items() if _is_rollout(step)}
     start_times = {step.started for step in steps.values()}
     phases = {"scale": measurements.scale, "rolling_update": measurements.rolling_update}

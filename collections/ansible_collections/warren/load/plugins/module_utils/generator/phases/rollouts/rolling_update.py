@@ -11,6 +11,7 @@ import typing as t
 from ....api.rollout_rpcs import UPDATE
 from ....api.schema import message
 from ....records.measurements.rollouts import RollingUpdateResult
+from ....records.shapes import load
 from ...polling.observing import check_positive, check_run_id
 from .convergence import RolloutTarget
 from .rollout import Rollout
@@ -67,8 +68,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Rolling
         lambda target: request(id=target.id, image=target.image, strategy="rolling"),
         options.stop_timeout,
     )
-    return RollingUpdateResult(
-        **measured,
+    return load(RollingUpdateResult, measured) | RollingUpdateResult(
         images=sorted({target.image for target in targets}),
         old_image=sum(target.outdated for target in targets),
         same_image=any(options.image_after(service.image) == service.image for service in services),
