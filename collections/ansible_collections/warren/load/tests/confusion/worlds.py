@@ -35,6 +35,8 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler.process_r
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.resource_sampling import Target
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.row_figures import MEGABYTE
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.series_files import ProcessSeries
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.services import AwaitResult, CreateResult
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import rate_number, summary
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.findings import find
 from ansible_collections.warren.load.plugins.plugin_utils.measure.containers import probe_figures
@@ -118,8 +120,10 @@ def run(world: World, scale: str, seed: int) -> tuple[dict[str, str], list[str]]
             audit["managers"] = {"disturbed": world.starved, "disturbance": "the managers waited for a CPU"}
         measurements |= _load(world, scale, source)
         if probes := probe_figures.probe_metrics([measurements["latency"]]):
-            measurements["create"] = probe_figures.with_overall_rates(measurements["create"], probes)
-            measurements["await"] = probe_figures.with_overall_latency(measurements["await"], probes)
+            measurements["create"] = probe_figures.with_overall_rates(
+                load(CreateResult, measurements["create"]), probes
+            )
+            measurements["await"] = probe_figures.with_overall_latency(load(AwaitResult, measurements["await"]), probes)
         measurements["resources"] = _resources(world, scale, source)
         measurements["cleanup"] = {"services_left": 0, "containers_left": world.left}
         for phase, lock in (("create", world.lock), ("cleanup", world.delete_lock)):

@@ -8,6 +8,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import await_report
+from ansible_collections.warren.load.plugins.module_utils.records.figures import Spread
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 
 NOW = 1_000_000.0
@@ -148,7 +149,7 @@ def test_failures_by_their_text_and_those_without_one_by_their_image():
 def test_of_one_tick_a_latency_is_one_draw():
     """However many containers: what is more than a tick is the scheduler's, the rest the moment of the create."""
     spread = await_report.add_tick_intervals(
-        {"p99": number(6.1, "s", 150, 6.0, 6.1), "max": number(None, "s", 0)}, 1, 5.0
+        Spread(p99=number(6.1, "s", 150, 6.0, 6.1), max=number(None, "s", 0)), 1, 5.0
     )
     assert spread["p99"] | {"low": round(spread["p99"]["low"] or 0, 3)} == {
         "value": 6.1,
@@ -163,12 +164,12 @@ def test_of_one_tick_a_latency_is_one_draw():
 
 
 def test_what_a_look_saw_may_have_been_so_since_the_one_before():
-    (seen,) = await_report.adjust_for_polling({"p50": number(6.34871, "s", 150, 6.3, 6.4)}, 1.0).values()
+    (seen,) = await_report.adjust_for_polling(Spread(p50=number(6.34871, "s", 150, 6.3, 6.4)), 1.0).values()
     assert (seen["value"], seen["low"], seen["high"]) == (6.3, 5.3, 6.4)
 
 
 def test_without_a_measured_period_none_is_assumed():
-    (p99,) = await_report.add_tick_intervals({"p99": number(17.0, "s", 150, 16.9, 17.1)}, 1).values()
+    (p99,) = await_report.add_tick_intervals(Spread(p99=number(17.0, "s", 150, 16.9, 17.1)), 1).values()
     assert (p99["low"], p99["high"], p99["coverage"]) == (None, None, "1 pass")
 
 

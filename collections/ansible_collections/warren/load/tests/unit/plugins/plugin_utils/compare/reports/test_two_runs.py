@@ -9,6 +9,7 @@ import re
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.generator.phases.await_report import add_tick_intervals
+from ansible_collections.warren.load.plugins.module_utils.records.figures import Figure, Spread
 from ansible_collections.warren.load.plugins.plugin_utils.compare.reports.two_runs import CHANCE, compare, report
 from ansible_collections.warren.load.plugins.plugin_utils.display.columns import width
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render, report_lines
@@ -64,7 +65,7 @@ def test_values_changes_and_verdicts(runs):
 def test_another_moment_within_a_tick_is_no_change(runs):
     """Six runs of one cluster had 0.63 to 4.06 s, as all creates fell between two looks of the scheduler."""
     for document, value in zip(runs, (2.35, 4.06), strict=True):
-        spread = add_tick_intervals({"p99": {"value": value, "unit": "s", "low": None, "high": None, "n": 150}}, 1, 5.0)
+        spread = add_tick_intervals(Spread(p99=Figure(value=value, unit="s", low=None, high=None, n=150)), 1, 5.0)
         objective(document, "scheduler-latency").update(
             {name: spread["p99"][name] for name in ("value", "low", "high")}
         )

@@ -8,6 +8,9 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.judge.rows import load_rows
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
+from ansible_collections.warren.load.plugins.module_utils.records.run_containers import RunContainers
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.findings import find
 from ansible_collections.warren.load.plugins.plugin_utils.measure.clocks import Clocks
 from ansible_collections.warren.load.plugins.plugin_utils.measure.containers import container_lives
@@ -191,7 +194,14 @@ def test_deaths_by_a_fault_are_not_warrens():
     for until, died in ((None, 1), (60.0, 2)):
         excused = {"excused": dict.fromkeys("abc", (40.0, until))}
         assert containers_of([host("w1", *lives)], run("a", "b", "c") | excused, {})["died"] == died
-    assert containers_of([host("w1", *lives)], run("a", "b", "c"), {"faults": {"faults": [{"start": 40}]}})["died"] == 3
+    assert (
+        containers_of(
+            [host("w1", *lives)],
+            run("a", "b", "c"),
+            {"faults": {"faults": [{"kind": "kill", "target": "w1", "start": 40}]}},
+        )["died"]
+        == 3
+    )
 
 
 def test_what_is_left_and_who_is_silent():
@@ -245,4 +255,4 @@ def test_an_inexact_clock_offset_does_not_turn_a_prompt_stop_into_a_death(end, d
 
 def test_containers_of_skipped_nodes_never_count_as_running():
     measurements = AWAITED | {"cleanup": {"invariants": {"containers_skipped": 1}}}
-    assert container_lives._min_running(None, {}, run(), measurements) == 2
+    assert container_lives._min_running(None, {}, load(RunContainers, run()), load(Measurements, measurements)) == 2

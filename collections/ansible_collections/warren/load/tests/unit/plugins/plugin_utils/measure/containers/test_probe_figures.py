@@ -9,6 +9,8 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.generator.phases.await_report import add_tick_intervals
 from ansible_collections.warren.load.plugins.module_utils.generator.timing.probe_results import Probe, measurements
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.calls import ProbeServices
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.services import CreateResult
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 from ansible_collections.warren.load.plugins.plugin_utils.measure.containers.probe_figures import with_overall_rates
 from ansible_collections.warren.load.plugins.plugin_utils.phases import PHASES
@@ -116,4 +118,4 @@ def test_how_many_probes_a_step_gets(changes, count):
 
 
 def test_creates_that_were_killed_get_no_overall_rate():
-    assert with_overall_rates({"services": 5}, [{"create_rate": {"value": 2.0}}]) == {"services": 5}
+    assert with_overall_rates(CreateResult(services=5), [ProbeServices(create_rate={"value": 2.0})]) == {"services": 5}

@@ -44,7 +44,7 @@ def test_a_container_must_have_stopped_when_it_is_due(host, end, ahead, late):
         ([{"item": {"host": "edge"}}], {}),
         ([real(None, until=110.0)], {}),
         ([real(None, silent=[[105.0, 120.0, "it hangs"]])], {}),
-        ([real(None, unreadable=[{"count": 1}])], {}),
+        ([real(None, unreadable=[{"count": 1, "source": "ctr events"}])], {}),
     ],
 )
 def test_nothing_is_said_without_observation(samplers, worker):
@@ -85,7 +85,7 @@ def test_the_objective(small, samplers, verdict):
     [
         ({"_retired": RETIRED, "_unreported": {"at": 131.0, "ids": ["c", "other"]}}, (1, 41.0)),
         ({"_retired": RETIRED, "_unreported": {"at": 131.0, "ids": []}}, (0, 41.0)),
-        ({"_retired": {"other": {}}, "_unreported": {"at": 131.0, "ids": []}}, (None, None)),
+        ({"_retired": {"other": RETIRED["c"]}, "_unreported": {"at": 131.0, "ids": []}}, (None, None)),
         ({"_retired": RETIRED, "_unreported": None}, (None, None)),
     ],
 )
