@@ -198,7 +198,7 @@ def test_deaths_by_a_fault_are_not_warrens():
         containers_of(
             [host("w1", *lives)],
             run("a", "b", "c"),
-            {"faults": {"faults": [{"kind": "kill", "target": "w1", "start": 40}]}},
+            {"faults": {"faults": [{"kind": "kill", "target": "w1", "start": 40, "end": None}]}},
         )["died"]
         == 3
     )
