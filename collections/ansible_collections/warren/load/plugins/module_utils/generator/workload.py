@@ -21,11 +21,10 @@ if t.TYPE_CHECKING:
 
 REPLICATED, GLOBAL = "replicated", "global"
 CAP = "warren_load_create_rate"
-CAPPED = "capped"  # journal event: the create rate was limited by the user's setting, not by Warren
 _MIB = 2**20
 
 
-def limit_fields(variant: int) -> dict[str, t.Any]:
+def limit_fields(variant: int) -> dict[str, object]:
     """Return resources and a restart policy whose values depend on ``variant``.
 
     Warren's API and its types agree on no restart condition but this one.
@@ -68,7 +67,7 @@ class Kind:
         """Return how many containers a service of this kind has on a cluster with ``nodes`` ready workers."""
         return nodes if self.mode == GLOBAL else self.replicas
 
-    def limit_fields(self) -> dict[str, t.Any]:
+    def limit_fields(self) -> dict[str, object]:
         """Return the resources, and for odd variants the restart policy, which need not restart after code 0."""
         fields = limit_fields(self._limits) if self._limits else {}
         return {name: value for name, value in fields.items() if name == "resources" or self._limits % 2}
@@ -77,7 +76,7 @@ class Kind:
         """Return the values of the environment and the words of the command."""
         return [str(value) for value in (*self.env.values(), *self.command)]
 
-    def journaled(self) -> dict[str, t.Any]:
+    def journaled(self) -> dict[str, object]:
         """Return the fields to record in the journal. They have none of the values(), since any may be a secret."""
         fields = {**vars(self), "env": sorted(self.env), "command": [REMOVED] * len(self.command)}
         # Omit these defaults, so that a workload has the same digest as in the results of earlier releases.

@@ -9,6 +9,7 @@ import collections
 from collections.abc import Iterator
 
 from ...module_utils.generator.workload import GLOBAL
+from ...module_utils.records.events import Created, CreateOutcome, CreateSent, LoadBegins
 from ...module_utils.records.measurement import read, require
 from ...module_utils.records.measurements.services import CreateResult
 from ...module_utils.records.measurements.tree import Measurements
@@ -139,12 +140,13 @@ class Create(Phase[CreateResult]):
         )
 
     def salvage(self, step: InterruptedStep) -> CreateResult:
-        counts = collections.Counter(str(event.get("event")) for event in step.events)
-        sent_times = [require(event, "t") for event in step.events if event.get("event") == "create"]
-        reply_times = [require(event, "t") for event in step.events if event.get("event") in ("created", "found")]
+        counts = collections.Counter(event.TAG for event in step.events if isinstance(event, CreateOutcome))
+        sent_times = [event.t for event in step.events if isinstance(event, CreateSent)]
+        reply_times = [event.t for event in step.events if isinstance(event, Created)]
+        options = load(LoadBegins, step.events[0]).options
         return CreateResult(
-            services=step.options.get("services"),
-            replicas=step.options.get("replicas"),
+            services=options.services,
+            replicas=options.replicas,
             created=counts["created"],
             found=counts["found"],
             failed=counts["failed"],

@@ -41,7 +41,7 @@ def running_until(
     On ``hollow`` workers, only the containers of failing services and killed ones can end, so the others are left out.
     """
     history = RunHistory(events)
-    last_seen = container_times(events)["ran"] | {record.id: polled_at for record in records if is_running(record)}
+    last_seen = dict(container_times(events).ran) | {record.id: polled_at for record in records if is_running(record)}
     containers = {}
     for container in history.containers.values():
         killed = container.id in history.killed

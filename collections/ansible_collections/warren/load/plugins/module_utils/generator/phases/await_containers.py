@@ -16,15 +16,15 @@ from collections import Counter, defaultdict
 from ...api.errors import WarrenError
 from ...records import defaults, journal
 from ...records.container_ids import service_histories
+from ...records.events import Capped, Created, CreateSent, Event, WorkersReady
 from ...records.figures import Spread
-from ...records.measurements.services import AwaitResult, Scheduler, TimelineRow
+from ...records.measurements.services import AwaitResult, IgnoredReports, Scheduler, TimelineRow
 from ...records.record import NULL
 from ...records.run_names import index_of, run_id_of
 from ...stats.summaries import censored, number, summary
 from ...text.failure_reasons import generalise
 from ...text.units import pluralize
 from ..checks import lost_writes
-from ..checks.events import REPORTS_IGNORED
 from ..checks.ledger import Ledger
 from ..checks.placement import Sizes, Slot, describe_skipped_nodes, journaled_size, size_of, slot_of, slots
 from ..engine import samples
@@ -34,7 +34,7 @@ from ..polling.record_watch import Changes, watched_records
 from ..polling.retries import Retries
 from ..timing.probe_services import ProbeServices, check_probes
 from ..timing.slow_calls import profile_probes_if_slow
-from ..workload import CAP, CAPPED
+from ..workload import CAP
 from .await_pace import HollowReports, ProgressMonitor, Unplaced
 from .await_report import (
     add_tick_intervals,
@@ -113,7 +113,7 @@ class _Demand:
 class _Services:
     """The services to wait for. ``sizes``, ``sent`` and ``stamps`` are keyed by service name."""
 
-    def __init__(self, events: list[dict[str, t.Any]], options: Options) -> None:
+    def __init__(self, events: list[Event], options: Options) -> None:
         """Start with the services that the journal records as successfully created."""
         self._options = options
         self.sizes: Sizes = {}
@@ -122,15 +122,12 @@ class _Services:
         self.lost: set[str] = set()  # the names of the services that Warren acknowledged and then lost
         self._lost_replicas = 0
         self.deleted: dict[str, str] = {}  # the names of the services that the run deleted, by id
-        creates: dict[str, dict[str, t.Any]] = {}
-        for event in events:
-            name = str(event.get("service", ""))
-            if event.get("phase") != "create" or not options.owns(name):
-                continue
-            if event["event"] == "create":
-                creates[name] = event
-            elif event["event"] in ("created", "found") and name in creates:
-                self.sizes[name], self.sent[name] = journaled_size(creates[name]), float(creates[name]["t"])
+        creates: dict[str, CreateSent] = {}
+        for event in (event for event in events if event.phase == "create"):
+            if isinstance(event, CreateSent) and options.owns(event.service):
+                creates[event.service] = event
+            elif isinstance(event, Created) and (create := creates.get(event.service)):
+                self.sizes[create.service], self.sent[create.service] = journaled_size(create), create.t
 
     def drop(self, lost: Iterable[str], deleted: dict[str, str]) -> None:
         """Stop waiting for the services that Warren lost, and for those that the run deleted."""
@@ -322,7 +319,7 @@ class _WorkerMonitor:
                 return None  # the next container poll will report the error
             self._changes.take_nodes(nodes)
             ready = len(ready_workers(nodes))
-            self._reporter.event("workers", ready=ready)
+            self._reporter.event(WorkersReady(ready=ready))
             self.progress_suffix = f", {ready} of {pluralize(len(nodes), 'node')} ready" if ready < len(nodes) else ""
             if ready:
                 self._ready_at = now
@@ -450,7 +447,7 @@ class _Wait:
         if reason := tracker.reason_to_give_up(self.demands):
             return reason
         if self.reports.ignored:
-            self._reporter.event(REPORTS_IGNORED, **self.reports.ignored)
+            self._reporter.event(self.reports.ignored)
             return "the hollow workers' reports had no effect"
         return self._pace.reason_to_give_up(tracker.running, tracker.placed, tracker.pulling_count)
 
@@ -501,7 +498,7 @@ async def _read_initial_state(
             f"run_id: run {options.run_id} has no services on the cluster; create them first, under the same run id"
         )
     nodes = await retries(observer.nodes) if awaited.any_global else []
-    capped = any(event.get("event") == CAPPED and event["first"] >= options.first for event in events)
+    capped = any(isinstance(event, Capped) and event.first >= options.first for event in events)
     return _InitialState(awaited, nodes, from_journal(events, options.owns), capped)
 
 
@@ -509,7 +506,7 @@ def _measurements(
     wait: _Wait, times: _Times, nodes: list[NodeRecord] | None, options: Options, *, capped: bool
 ) -> AwaitResult:
     """Return the measurements of a wait that has ended. ``capped`` says that the creates ran at their rate limit."""
-    tracker = wait.tracker
+    tracker, ignored = wait.tracker, wait.reports.ignored
     rows = _timeline_rows(wait.demands, wait.stamps, tracker)
     scheduler = _scheduler_summary(wait.demands, wait.stamps, tracker)
     create_seconds = (max(wait.stamps.values(), default=0) - min(wait.stamps.values(), default=0)) / 1e9
@@ -527,7 +524,7 @@ def _measurements(
         unscheduled=times.unscheduled,
         unplaced_for=wait.unplaced.seconds,
         not_running=times.not_running,
-        ignored_reports=wait.reports.ignored or NULL,
+        ignored_reports=IgnoredReports(containers=ignored.containers, seconds=ignored.seconds) if ignored else NULL,
     )
     timings = AwaitResult(
         duration=wait.duration,

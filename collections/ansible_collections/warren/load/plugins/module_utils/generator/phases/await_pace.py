@@ -10,7 +10,7 @@ import time
 import typing as t
 
 from ...records import hollow_log
-from ...records.measurements.services import IgnoredReports
+from ...records.events import ReportsIgnored
 from ..engine.reporter import CAPTURE_LEAD, CAPTURE_SECONDS
 
 if t.TYPE_CHECKING:
@@ -66,7 +66,7 @@ class HollowReports:
         self._fleet_file = fleet_file
         self._read_at = -math.inf
         self._answering_since = math.inf
-        self.ignored: IgnoredReports | None = None
+        self.ignored: ReportsIgnored | None = None
         self.ignored_ids: set[str] = set()
 
     def poll_failed(self) -> None:
@@ -89,7 +89,7 @@ class HollowReports:
         cutoff = sent - max(LISTING_TIME, 2 * slowest)
         unlisted = {key: acks[key] for key in pending_ids if key in acks}
         if unlisted and max(quiet_since, last_miss, *unlisted.values()) <= cutoff:
-            self.ignored = IgnoredReports(containers=len(unlisted), seconds=round(sent - max(unlisted.values()), 1))
+            self.ignored = ReportsIgnored(containers=len(unlisted), seconds=round(sent - max(unlisted.values()), 1))
             self.ignored_ids = set(unlisted)
 
 

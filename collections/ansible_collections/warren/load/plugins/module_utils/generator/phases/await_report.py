@@ -14,7 +14,6 @@ import statistics
 import typing as t
 from collections import Counter
 
-from ...records.measurement import require
 from ...records.measurements.services import SchedulerTick, TimelineRow
 from ...text.failure_reasons import generalise
 from ...text.units import number, pluralize
@@ -24,8 +23,8 @@ from ..polling.observing import is_running, nanoseconds, ready_workers
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
+    from ...records.events import ReportsIgnored
     from ...records.figures import Figure, Spread
-    from ...records.measurements.services import IgnoredReports
     from ...records.messages import ContainerRecord, NodeRecord
 
 ROW_SECONDS = 5.0  # default number of seconds covered by each row of the container timeline
@@ -222,11 +221,11 @@ def explain_missing(
     return messages + _describe_failures(failed)
 
 
-def describe_ignored_reports(ignored: IgnoredReports) -> str:
-    count = int(require(ignored.containers))
+def describe_ignored_reports(ignored: ReportsIgnored) -> str:
+    count = ignored.containers
     return (
         f"Hollow workers reported {pluralize(count, 'container')} as running in acknowledged heartbeats, and Warren "
-        f"kept listing {'it' if count == 1 else 'them'} as pending for {require(ignored.seconds):.0f} s."
+        f"kept listing {'it' if count == 1 else 'them'} as pending for {ignored.seconds:.0f} s."
     )
 
 

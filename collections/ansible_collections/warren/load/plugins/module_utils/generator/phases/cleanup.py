@@ -15,12 +15,12 @@ import typing as t
 from ...api.errors import WarrenError
 from ...records import journal
 from ...records.container_ids import nodes_of, service_histories
+from ...records.events import CleanedUp, CleanupBegins
 from ...records.measurements.checks import ReadBack
 from ...records.measurements.services import CleanupResult
 from ...records.record import ABSENT
 from ...records.run_containers import RunContainers
 from ...records.run_names import owning_run, run_id_of_canary, run_id_of_claim, run_id_of_node
-from ...records.shapes import load
 from ...records.unreadable import UnreadableTally
 from ...text.units import pluralize
 from ..checks import canaries, read_back
@@ -160,7 +160,9 @@ async def _clean_up(cluster: Cluster, cleanup: Cleanup, options: Options, report
     """Remove what the runs created, read writes back and release the cluster. Return the counts and the read-back."""
     initial_counts = _initial_counts(cleanup, options)
     if cleanup.left and not options.check_mode:
-        reporter.event("cleanup", services=initial_counts.services_found, containers=initial_counts.containers_found)
+        reporter.event(
+            CleanupBegins(services=initial_counts.services_found, containers=initial_counts.containers_found)
+        )
         reporter.extend()  # on an overloaded manager, the final checks can take the whole deadline
         reporter.allow_extra(SECONDS_PER_RECORD * len(cleanup.containers))
         measuring = cleanup.deletes.measuring() if _takes_measurements(options) else contextlib.nullcontext()
@@ -176,7 +178,7 @@ async def _clean_up(cluster: Cluster, cleanup: Cleanup, options: Options, report
     final_counts = _final_counts(cleanup, options)
     if _takes_measurements(options) and final_counts.containers_left:
         Changes(reporter).take_states(cleanup.containers_left.values(), time.time())
-    reporter.event("cleaned", services_left=final_counts.services_left, containers_left=final_counts.containers_left)
+    reporter.event(CleanedUp(services_left=final_counts.services_left, containers_left=final_counts.containers_left))
     return initial_counts | final_counts | read_back_part
 
 
@@ -203,7 +205,6 @@ async def _read_back(cluster: Cluster, cleanup: Cleanup, options: Options, repor
         return CleanupResult()
     reporter.extend()
     outcome = await options.read_back_on(cluster, options.run_id, reporter)
-    outcome = load(ReadBack, outcome)  # boundary
     if not (outcome.removed or options.discard):
         if options.claim_only:
             reporter.problems.append("some canary services could not be deleted; cleanup.yml removes them")

@@ -15,6 +15,7 @@ from collections import Counter
 
 from ...api.errors import text_of
 from ...records import defaults
+from ...records.events import CREATE_OUTCOMES, Capped, CreateAmbiguous, CreateSent
 from ...records.figures import Figure, Spread
 from ...records.measurements.services import CreateResult
 from ...records.record import NULL
@@ -30,7 +31,7 @@ from ..polling.observing import Observer, check_positive, check_run_id, most_fre
 from ..polling.retries import Retries
 from ..timing.slow_calls import SlowCalls
 from ..timing.timed_reads import TimedReads
-from ..workload import CAP, CAPPED, GLOBAL, Workload, workload
+from ..workload import CAP, GLOBAL, Workload, workload
 from .early_sightings import Poller
 
 if t.TYPE_CHECKING:
@@ -162,20 +163,21 @@ class _Creator:
         kind = self._service_mix.of(number)
         name = self._service_mix.name(self._options.run_id, number)
         request = kind.request(name)
-        reporter.event("create", service=name, replicas=kind.containers(self._nodes), mode=kind.mode)
+        reporter.event(CreateSent(service=name, replicas=kind.containers(self._nodes), mode=kind.mode))
         sent = time.monotonic() - self.start
         deadline = max(LEAST_DEADLINE, min(self._options.service_deadline, reporter.time_left()))
         try:
             created = await self._cluster.create_service(request, deadline)
         except BaseException as interruption:  # after a cancellation or a bug, it is unknown whether the service exists
             text = CUT_OFF if isinstance(interruption, asyncio.CancelledError) else describe_by_type(interruption)
-            reporter.event("ambiguous", service=name, id="", attempts=1, error=text)
+            reporter.event(CreateAmbiguous(service=name, id="", attempts=1, error=text))
             raise
         done = time.monotonic() - self.start
         self._slow.add(1e3 * (done - sent))
         service_id = created.service.id if created.service is not None else ""
         error = text_of(created.error) if created.error is not None else ""
-        reporter.event(created.status, service=name, id=service_id, attempts=created.attempts, error=error)
+        outcome = CREATE_OUTCOMES[created.status]
+        reporter.event(outcome(service=name, id=service_id, attempts=created.attempts, error=error))
         self.counts[created.status] += 1
         if created.status in ("created", "found"):
             self.acknowledged.add(index)
@@ -252,7 +254,7 @@ def _timings(
     rate = _rate([row.done for row in existing], first_sent, planned_seconds)
     if _kept_up(rows, options.rate):
         rate.capped = CAP
-        reporter.event(CAPPED, first=options.first)
+        reporter.event(Capped(first=options.first))
     return CreateResult(
         rate_planned=options.rate or None,
         send_lag=summary(recording.send_lag() if options.rate else [], "ms"),

@@ -11,6 +11,7 @@ import time
 import typing as t
 
 from ...api.schema import message
+from ...records.events import Deleted, DeleteSent
 from ...records.measurements.services import DeleteResult
 from ...records.run_names import run_id_of
 from ...text.units import pluralize
@@ -57,10 +58,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> DeleteR
     await retries(poll)  # so that earlier changes are not blamed on the deletes
     baseline, began = Baseline(services, ids), time.monotonic()
     for service_id in ids:
-        reporter.event("delete", ids=[service_id])
+        reporter.event(DeleteSent(ids=[service_id]))
         request = message("DeleteServiceRequest")(id=service_id)
         await retries(functools.partial(cluster.write, "DeleteService", request))
-        reporter.event("deleted", ids=[service_id])
+        reporter.event(Deleted(ids=[service_id]))
     text = f"{pluralize(len(ids), 'service')} deleted, watching the other {len(services) - len(ids)}"
     end = time.monotonic() + options.seconds
     while (seconds_left := end - time.monotonic()) > 0 and not reporter.stopped():

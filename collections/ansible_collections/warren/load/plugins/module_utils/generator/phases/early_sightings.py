@@ -15,6 +15,7 @@ from collections import Counter
 from ...api.client import decode_reply
 from ...api.errors import WarrenError
 from ...records import journal
+from ...records.events import Event, Polled
 from ...records.run_names import run_id_of
 from ..polling.observing import Observer, is_running
 
@@ -24,7 +25,6 @@ if t.TYPE_CHECKING:
     from ...api.cluster import Cluster
     from ..engine.reporter import Reporter
 
-EVENT = "polled"
 INTERVAL = 1.0  # minimum seconds between polls
 POLL_INTERVAL_FACTOR = 20  # wait at least this many times a poll's estimated server time between polls
 RECORD_COST = 50e-6  # estimated seconds that the manager spends on each record in a list reply
@@ -51,15 +51,15 @@ class PollResults:
     polled_at: float | None = None
 
 
-def from_journal(events: Iterable[dict[str, t.Any]], owns: Callable[[str], bool]) -> PollResults:
+def from_journal(events: Iterable[Event], owns: Callable[[str], bool]) -> PollResults:
     """Rebuild the poll results from journal events, for the services whose name ``owns`` accepts."""
     results = PollResults()
-    for event in (event for event in events if event.get("event") == EVENT):
-        for container in (container_id for name, ids in event["running"].items() if owns(name) for container_id in ids):
-            results.running_at[container] = event["at"]
+    for event in (event for event in events if isinstance(event, Polled)):
+        for container in (container_id for name, ids in event.running.items() if owns(name) for container_id in ids):
+            results.running_at[container] = event.at
             if results.polled_at is not None:
                 results.not_running_at[container] = results.polled_at
-        results.polled_at = event["at"]
+        results.polled_at = event.at
     return results
 
 
@@ -131,6 +131,6 @@ class Poller:
                     self._journaled_ids.add(record.id)
                     running.setdefault(record.service_name, []).append(record.id)
             await asyncio.sleep(0)
-        self._reporter.event(EVENT, at=polled_at, running=running)
+        self._reporter.event(Polled(at=polled_at, running=running))
         self._running.update({name: len(ids) for name, ids in running.items()})
         return len(records)

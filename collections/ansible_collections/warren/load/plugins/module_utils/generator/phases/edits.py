@@ -13,9 +13,9 @@ import time
 import typing as t
 from pathlib import Path
 
+from ...records.events import Edited
 from ...records.journal import Journal
 from ...records.run_names import run_id_of
-from ..checks.events import EDITED
 from ..checks.ledger import USER_TASKS_PHASE
 from ..polling.observing import Observer, nanoseconds
 from ..polling.retries import Query, Retries
@@ -70,7 +70,5 @@ def _compare(services: list[ServiceRecord], listed_at: float, options: Options) 
         service_id for service_id, state in before["services"].items() if current_states.get(service_id, state) != state
     )
     with contextlib.closing(Journal(Path(options.run_dir, "journal.jsonl"))) as journal:
-        journal.write(
-            USER_TASKS_PHASE, {"event": EDITED, "step": options.step, "since": before["since"], "ids": edited_ids}
-        )
+        journal.write(USER_TASKS_PHASE, Edited(step=options.step, since=before["since"], ids=edited_ids))
     return {"edited": len(edited_ids)}

@@ -19,6 +19,7 @@ import typing as t
 
 from ...api.errors import WarrenError
 from ...records import defaults
+from ...records.events import CREATE_OUTCOMES, Churned, CreateSent
 from ...records.measurements.services import Churn, HoldResult, HoldRow
 from ...records.record import NULL
 from ...records.run_names import index_of, run_id_of
@@ -340,7 +341,7 @@ class _Hold:
             return  # delete no more services until all earlier ones are replaced
         batch_size = max(1, round(self._options.churn * self.services / 100))
         names = list(self.live)[:batch_size]
-        self._reporter.event("churn", services=names)
+        self._reporter.event(Churned(services=names))
         cleanup = Cleanup(
             self._cluster, _Batch(frozenset(names) | self.services_to_clean_up), self._reporter, silent=True
         )
@@ -402,12 +403,13 @@ class _Hold:
             if kind.failing:  # churn deletes no failing service, so it creates none
                 continue
             request, replicas = kind.request(name), kind.containers(len(self._ready_since))
-            self._reporter.event("create", service=name, replicas=replicas, mode=kind.mode)
+            self._reporter.event(CreateSent(service=name, replicas=replicas, mode=kind.mode))
             sent = time.monotonic()
             created = await self._cluster.create_service(request, CREATE_DEADLINE)
             service_id = created.service.id if created.service is not None else ""
             error = str(created.error) if created.error is not None else ""
-            self._reporter.event(created.status, service=name, id=service_id, attempts=created.attempts, error=error)
+            outcome = CREATE_OUTCOMES[created.status]
+            self._reporter.event(outcome(service=name, id=service_id, attempts=created.attempts, error=error))
             if created.service is None:
                 self.failed += 1
                 self._reporter.retries[error] += 1

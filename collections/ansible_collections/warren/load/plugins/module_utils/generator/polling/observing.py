@@ -28,7 +28,9 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable
 
     from ...api.cluster import Cluster
-    from ...records.messages import ContainerRecord, NodeRecord, ServiceRecord, Timestamp
+    from ...records.messages import ContainerRecord, HasId, NodeRecord, ServiceRecord, Timestamp
+
+    _Item = t.TypeVar("_Item", bound=HasId)
 
 try:
     import grpc
@@ -130,8 +132,8 @@ class Observer:
         """Return all nodes in the cluster."""
         return await self._list("ListNodes", "nodes")
 
-    async def _list(self, method: str, field: str) -> list[t.Any]:
-        async def fetch() -> list[t.Any]:
+    async def _list(self, method: str, field: str) -> list[_Item]:
+        async def fetch() -> list[_Item]:
             return list(getattr(decode_reply(method, await self._fetch(method)), field))
 
         items = await self._lists[field].read(fetch)

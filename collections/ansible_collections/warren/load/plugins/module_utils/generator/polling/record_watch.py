@@ -22,9 +22,10 @@ from ...api.client import decode_reply
 from ...api.errors import WarrenError
 from ...api.hollow_nodes import SCHEDULABLE_ROLES
 from ...api.timers import HEARTBEAT
+from ...records import events as ev
 from ...records import journal
-from ...records.container_ids import EVENT as CAME
-from ...records.container_ids import MOVED, RECORDS, ContainerRecorder, nodes_of, service_histories
+from ...records.container_ids import ContainerRecorder, nodes_of, service_histories
+from ...records.run_containers import ContainerTimes
 from ...records.run_names import run_id_of, run_id_of_failing
 from .observing import Observer, in_background, is_active, is_running, nanoseconds, ready_workers
 
@@ -35,10 +36,7 @@ if t.TYPE_CHECKING:
     from ...records.messages import ContainerRecord, NodeRecord
     from ..engine.reporter import Reporter
 
-REMOVED = "removed"  # the journal event for records of failing services that Warren has deleted
-# The journal events for the records and the nodes whose state has changed. Only the histories in reports use them.
-STATES, NODES = "states", "nodes"
-SILENT = "silent"  # likewise, for workers whose `last_heartbeat` does not change
+STATES, NODES, SILENT = ev.StatesChanged.TAG, ev.NodesChanged.TAG, ev.WorkersSilent.TAG  # boundary
 MIN_SILENCE = 3 * HEARTBEAT
 NODE_POLL_INTERVAL = 10.0
 POLL_INTERVAL_FACTOR = 100  # polling uses at most 1/100 of the time
@@ -81,7 +79,7 @@ class Changes:
         rows = service_histories(events)
         self._known_ids = {container_id for row in rows for container_id in row["ids"]}
         services = [row for row in rows if row["deleted"] is None]
-        end_times = container_times(events)["ended"]
+        end_times = container_times(events).ended
         self._active_ids = {container_id for row in services for container_id in row["ids"]} - end_times.keys()
         self._running_counts = Counter({row["id"]: row["running"][-1][1] for row in services if row["running"]})
         self._nodes = nodes_of(events)
@@ -104,7 +102,7 @@ class Changes:
         self.has_ready_worker = bool(ready_workers(nodes))
         states = dict.fromkeys(self._node_states, "") | {node.id: node.status for node in nodes}
         if changed := {node: state for node, state in states.items() if self._node_states.get(node) != state}:
-            self._journal.write(self._phase, {"event": NODES, "to": changed})
+            self._journal.write(self._phase, ev.NodesChanged(to=changed))
         self._node_states = states
         self._take_heartbeats(node for node in nodes if node.role in SCHEDULABLE_ROLES)
 
@@ -119,7 +117,7 @@ class Changes:
                 self._heartbeats[worker.id] = known._replace(journaled=seconds)
                 silences[worker.id] = int(seconds)
         if silences:
-            self._journal.write(self._phase, {"event": SILENT, "seconds": silences})
+            self._journal.write(self._phase, ev.WorkersSilent(seconds=silences))
 
     def may_run(self, record: ContainerRecord) -> bool:
         """Return whether a record can still become, or is, a running replica."""
@@ -135,8 +133,8 @@ class Changes:
             if state != self._states.get(container_id):
                 ids_by_state.setdefault(state, []).append(container_id)
         if ids_by_state:
-            groups = [{"state": state, "ids": ids} for state, ids in ids_by_state.items()]
-            self._journal.write(self._phase, {"event": STATES, "at": at, "groups": groups})
+            groups = [ev.StateGroup(state=state, ids=ids) for state, ids in ids_by_state.items()]
+            self._journal.write(self._phase, ev.StatesChanged(at=at, groups=groups))
         self._states = dict(states)
 
     def take(self, records: Iterable[ContainerRecord], at: float) -> None:
@@ -152,7 +150,7 @@ class Changes:
             for container_id, node in nodes.items()
             if node and self._nodes.get(container_id, node) != node
         }:
-            self._journal.write(self._phase, {"event": MOVED, "at": at, "to": moved})
+            self._journal.write(self._phase, ev.ContainersMoved(at=at, to=moved))
         self._nodes |= nodes
         active_ids = {container_id for container_id, record in pairs if is_active(record)}
         running = [(container_id, record) for container_id, record in pairs if is_running(record)]
@@ -172,8 +170,7 @@ class Changes:
                 if container_id in self._last_running_at
             }
             self._journal.write(
-                self._phase,
-                {"event": RECORDS, "at": at, "of": changed_counts, "ended": ended_ids, "ran": last_running_at},
+                self._phase, ev.RecordsChanged(at=at, of=changed_counts, ended=ended_ids, ran=last_running_at)
             )
         failed = {
             container_id: at
@@ -184,39 +181,32 @@ class Changes:
             container_id: self._failed[container_id]
             for container_id in self._failed.keys() - failed.keys() - active_ids
         }:
-            self._journal.write(self._phase, {"event": REMOVED, "last_seen": removed})
+            self._journal.write(self._phase, ev.RecordsRemoved(last_seen=removed))
         self._failed = failed
         self._active_ids, self._running_counts = active_ids, counts
         self._last_running_at = {container_id: at for container_id, _record in running}
 
 
-def last_states(events: Iterable[dict[str, t.Any]]) -> dict[str, tuple[str, ...]]:
+def last_states(events: Iterable[ev.Event]) -> dict[str, tuple[str, ...]]:
     """Return the last RecordState of each record that has not gone, by id."""
     states: dict[str, tuple[str, ...]] = {}
-    for event in events:
-        if event.get("event") != STATES:
-            continue
-        for group in event["groups"]:
-            states.update(dict.fromkeys(group["ids"], tuple(group["state"] or ())))
+    for group in (group for event in events if isinstance(event, ev.StatesChanged) for group in event.groups):
+        states.update(dict.fromkeys(group.ids, tuple(group.state or ())))
     return {container_id: state for container_id, state in states.items() if state}
 
 
-def container_times(events: Iterable[dict[str, t.Any]]) -> dict[str, dict[str, float]]:
-    """Return each container's lifecycle times from the journal events, as three ``{container id: Unix time}`` dicts.
-
-    ``result["came"]`` is when a container was first seen. ``result["ended"]`` is when it was first seen to have ended
-    or disappeared. ``result["ran"]`` is when an ended container was last seen running.
-    """
-    times: dict[str, dict[str, float]] = {"came": {}, "ended": {}, "ran": {}}
+def container_times(events: Iterable[ev.Event]) -> ContainerTimes:
+    """Return when the polls in a journal saw each container change."""
+    came, ended, ran = dict[str, float](), dict[str, float](), dict[str, float]()
     for event in events:
-        if event.get("event") == CAME:
-            for container in (container_id for ids in event["of"].values() for container_id in ids):
-                times["came"].setdefault(container, event["at"])
-        if event.get("event") == RECORDS:
-            times["ran"].update(event.get("ran") or {})
-            for container in event["ended"]:
-                times["ended"].setdefault(container, event["at"])
-    return times
+        if isinstance(event, ev.ContainersSeen):
+            for container in (container_id for ids in event.of.values() for container_id in ids):
+                came.setdefault(container, event.at)
+        elif isinstance(event, ev.RecordsChanged):
+            ran.update(event.ran)
+            for container in event.ended:
+                ended.setdefault(container, event.at)
+    return ContainerTimes(came=came, ended=ended, ran=ran)
 
 
 @contextlib.asynccontextmanager

@@ -32,10 +32,10 @@ from ...api.worker_limits import PURGE_MARK
 from ...node.processes import supervision
 from ...records import journal
 from ...records.container_ids import ContainerRecorder
+from ...records.events import CreateOutcome, Deleted, DeleteSent, Event, ReportsIgnored
 from ...records.run_names import run_id_of_canary, run_id_of_claim, run_id_of_probe, run_id_of_unstartable
 from ...text.units import pluralize
 from ..checks import lost_writes
-from ..checks.events import REPORTS_IGNORED
 from ..polling.observing import Observer
 from ..polling.retries import Retries
 from .leftovers import Leftovers
@@ -144,7 +144,7 @@ class Cleanup:
         events = list(journal.read(reporter.journal.path))
         self._created_ids, self._deleted_at = _journaled_ids(events, options)
         # The trial purge is a report of a container's state, so a Warren that ignores those would never react to it.
-        self._reports_work = not any(event.get("event") == REPORTS_IGNORED for event in events)
+        self._reports_work = not any(isinstance(event, ReportsIgnored) for event in events)
         self._never_listed = self._created_ids - self._deleted_at.keys()
         self._attempts: Counter[str] = Counter()  # the number of answered delete calls, by service id
         self._acknowledged: set[str] = set()
@@ -392,7 +392,7 @@ class Cleanup:
         self._attempts[request.id] += 1
         self._acknowledged.add(request.id)
         self._unanswered.clear()
-        self._reporter.event("deleted", ids=[request.id])
+        self._reporter.event(Deleted(ids=[request.id]))
         self._record_step(request.id, GONE)
         return True
 
@@ -430,7 +430,7 @@ class Cleanup:
             self.services_left - self.undeletable,
             key=lambda service_id: (self._last_unanswered.get(service_id, 0), service_id),
         )
-        self._reporter.event("delete", ids=service_ids)
+        self._reporter.event(DeleteSent(ids=service_ids))
         self.leftovers.record_delete()
         async with self.deletes.batch():
             await self.write("DeleteService", [request_class(id=service_id) for service_id in service_ids])
@@ -545,13 +545,13 @@ def why_left(records: Iterable[ContainerRecord]) -> list[str]:
     ]
 
 
-def _journaled_ids(events: Iterable[dict[str, t.Any]], options: CleanupOptions) -> tuple[set[str], dict[str, float]]:
+def _journaled_ids(events: Iterable[Event], options: CleanupOptions) -> tuple[set[str], dict[str, float]]:
     """Return ``(created, deleted)``: the ids of a run's services, and the Unix time of each delete by service id."""
     created: set[str] = set()
     deleted: dict[str, float] = {}
     for event in events:
-        if event.get("id") and options.owns(str(event.get("service", ""))):
-            created.add(str(event["id"]))
-        elif event.get("event") == "delete":
-            deleted.update(dict.fromkeys(map(str, event.get("ids") or []), event.get("t") or time.time()))
+        if isinstance(event, CreateOutcome) and event.id and options.owns(event.service):
+            created.add(event.id)
+        elif isinstance(event, DeleteSent):
+            deleted.update(dict.fromkeys(event.ids, event.t))
     return created, deleted

@@ -13,6 +13,7 @@ from collections import Counter
 
 from ....api.errors import OutcomeUnknown, Unimplemented, WarrenError, without_ids
 from ....api.rollout_rpcs import unsupported_message
+from ....records.events import ContainersRetired, RolledOut, RolloutBegins
 from ....records.measurements.rollouts import RolloutResult
 from ....records.run_names import index_of, run_id_of
 from ....stats.summaries import number, summary
@@ -123,7 +124,8 @@ class Rollout:
             target.start(self._records[target.id])
         writes = await RolloutWrites.begin(self._cluster, self._reporter, method)
         baseline = Baseline(self._services, [target.id for target in targets])
-        self._reporter.event("rollout", replicas={target.id: target.replicas for target in targets}, writes_follow=True)
+        sizes = {target.id: target.replicas for target in targets}
+        self._reporter.event(RolloutBegins(replicas=sizes, writes_follow=True))
         self._origin, started, self._resolution = time.monotonic(), time.time(), 0.0
         self._busy_at = self._origin
         pending = iter(targets)
@@ -134,7 +136,7 @@ class Rollout:
             sending.cancel()
             await asyncio.gather(sending, return_exceptions=True)
         converged = [target.id for target in targets if target.converged]
-        self._reporter.event("rolled-out", converged=converged)
+        self._reporter.event(RolledOut(converged=converged))
         if any(isinstance(error, Unimplemented) for error in self._refused.values()):
             raise ValueError(unsupported_message(method))
         duration = time.monotonic() - self._origin
@@ -243,7 +245,7 @@ class Rollout:
             if new := target.retired - already_retired:
                 retired[target.id] = sorted(new)
         if retired:
-            self._reporter.event("retired", of=retired)
+            self._reporter.event(ContainersRetired(of=retired))
         await self._changes.poll_nodes(self._observer)
         lacking = sum(max(0, target.replicas - len(target.available | target.starting)) for target in targets)
         record_ids = (record.id for target in targets for record in self._records[target.id])

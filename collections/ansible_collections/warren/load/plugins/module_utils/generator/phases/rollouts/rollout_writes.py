@@ -55,7 +55,7 @@ class RolloutWrites:
 
     async def send(self, target: RolloutTarget, request: object) -> None:
         """Raises WarrenError."""
-        fields = {"replicas": target.replicas} if self._method == SCALE else {"image": target.image}
+        fields: dict[str, object] = {"replicas": target.replicas} if self._method == SCALE else {"image": target.image}
         key = self._writer.begin(UPDATE, "", fields, target.id)
         try:
             await self._cluster.write(self._method, request, REQUEST_TIMEOUT)

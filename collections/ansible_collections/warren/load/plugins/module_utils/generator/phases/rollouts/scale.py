@@ -11,6 +11,7 @@ import typing as t
 from ....api.rollout_rpcs import SCALE
 from ....api.schema import message
 from ....records import defaults, journal
+from ....records.events import CreateSent
 from ...polling.observing import check_positive, check_run_id
 from ...workload import GLOBAL
 from .convergence import RolloutTarget
@@ -58,8 +59,8 @@ class Options:
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> RolloutResult:
     """Resize the replicated services, and return the ``scale`` module's measurements."""
     rollout = Rollout(cluster, options.run_id, options.interval, reporter)
-    creates = (event for event in journal.read(reporter.journal.path) if event.get("event") == "create")
-    initial_replicas = {event.get("service"): event.get("replicas") for event in creates}
+    creates = (event for event in journal.read(reporter.journal.path) if isinstance(event, CreateSent))
+    initial_replicas = {event.service: event.replicas for event in creates}
     targets = [
         RolloutTarget(
             service.id,
