@@ -9,6 +9,8 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.generator.capacity.answer import add_conclusions
 from ansible_collections.warren.load.plugins.module_utils.judge import judging, rows
+from ansible_collections.warren.load.plugins.module_utils.records import shapes
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.capacity import CapacityResult
 from ansible_collections.warren.load.plugins.plugin_utils.compare.compared_measures import CATALOG
 from ansible_collections.warren.load.tests.benchmark import bench_ab
 from ansible_collections.warren.load.tests.support import stored_runs
@@ -55,10 +57,10 @@ def trial(services, *failures):
     """Return one size of a search for services."""
     unknown = dict.fromkeys(("latency_p50", "latency_p99", "scheduler_time", "memory", "cpu", "cpu_wait"))
     shape = {"size": services, "services": services, "containers": 3 * services, "nodes": 2}
-    return {**shape, **unknown, "recovery": False, "failures": list(failures)}
+    return {**shape, **unknown, "started": 0.0, "ended": 20.0, "recovery": False, "failures": list(failures)}
 
 
 def search(*trials, largest=20000):
     """Return the measurements of a search for services that tried these sizes."""
     found = {"dimension": "services", "sizes": list(trials), "max_size": largest, "ended": "", "predict": None}
-    return {"capacity": add_conclusions(found)}
+    return {"capacity": add_conclusions(shapes.load(CapacityResult, found))}

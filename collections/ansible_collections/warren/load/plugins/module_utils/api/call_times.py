@@ -15,6 +15,8 @@ import time
 import typing as t
 from collections import Counter, defaultdict
 
+from ..records.record import ABSENT
+from ..records.step import CallCounts, Timeout
 from .errors import (
     FROM_HANDLER,
     REFUSAL,
@@ -34,36 +36,6 @@ if t.TYPE_CHECKING:
 LOG_RESOLUTION = 25  # latency histogram resolution: each bucket is about 4 % (1/25) wider than the previous one
 MIN_LATENCY_MS = 1e-3  # minimum recorded latency in ms; faster calls are rounded up to it
 MAX_ERROR_MESSAGES = 10  # maximum number of distinct error messages per RPC
-
-
-class Timeout(t.TypedDict):
-    """A call that hung or timed out although the leader stayed. Times are Unix times."""
-
-    error: str
-    sent: float
-    failed: float
-
-
-class CallCounts(t.TypedDict):
-    """The latencies and error counts of one RPC's calls.
-
-    ``answered`` is the latency histogram of the successful calls. ``failed`` counts the failed calls by error
-    message. ``refused`` counts only the failures that are Warren's fault: permanent errors, and calls that hung on
-    every retry. Errors that a test phase reports itself are not included in ``refused``. ``wrong`` counts the
-    incorrect replies, keyed by a description of what was wrong. ``revived`` counts the retired records that were gone
-    from one reply and back in a later one. ``from_handler`` counts the failures that are Warren's fault unless the
-    cluster was disturbed, and ``timeouts`` lists those that are its fault unless it was overloaded. ``checks`` has the
-    same counts for the calls of unmeasured(), if any of their failures may be Warren's fault.
-    """
-
-    answered: dict[str, int]
-    failed: dict[str, int]
-    refused: dict[str, int]
-    from_handler: dict[str, int]
-    wrong: dict[str, int]
-    revived: int
-    timeouts: t.NotRequired[list[Timeout]]
-    checks: t.NotRequired[CallCounts]
 
 
 class CallTimes:
@@ -111,7 +83,7 @@ class CallTimes:
     def add_timeout(self, error: WarrenError) -> None:
         """Record that no change of leader explains a timeout, which has already been counted as a failure."""
         sent, failed = error.span
-        self._timeouts[error.method].append({"error": str(without_ids(str(error))), "sent": sent, "failed": failed})
+        self._timeouts[error.method].append(Timeout(error=str(without_ids(str(error))), sent=sent, failed=failed))
 
     def add_wrong(self, method: str, defect: str) -> None:
         """Record that the reply to an earlier call has turned out to be wrong."""
@@ -121,22 +93,20 @@ class CallTimes:
         counts = {method: self._counts_of(method) for method in sorted({*self._answered, *self._failed})}
         of_checks = self.checks.counts() if self.checks else {}
         for method, check_counts in of_checks.items():
-            if check_counts["refused"] or check_counts["from_handler"] or "timeouts" in check_counts:
-                counts.setdefault(method, self._counts_of(method))["checks"] = check_counts
+            if check_counts.refused or check_counts.from_handler or check_counts.timeouts:
+                counts.setdefault(method, self._counts_of(method)).checks = check_counts
         return counts
 
     def _counts_of(self, method: str) -> CallCounts:
-        counts: CallCounts = {
-            "answered": {str(bucket): count for bucket, count in self._answered[method].items()},
-            "failed": {str(text): count for text, count in self._failed[method].items()},
-            "from_handler": having(FROM_HANDLER, self._failed[method]),
-            "refused": dict(self._refused[method]),
-            "wrong": dict(self._wrong[method]),
-            "revived": len(self.revived) if method == "ListContainers" else 0,
-        }
-        if timeouts := self._timeouts.get(method):
-            counts["timeouts"] = list(timeouts)
-        return counts
+        return CallCounts(
+            answered={str(bucket): count for bucket, count in self._answered[method].items()},
+            failed={str(text): count for text, count in self._failed[method].items()},
+            from_handler=having(FROM_HANDLER, self._failed[method]),
+            refused=dict(self._refused[method]),
+            wrong=dict(self._wrong[method]),
+            revived=len(self.revived) if method == "ListContainers" else 0,
+            timeouts=list(self._timeouts.get(method, ())) or ABSENT,
+        )
 
 
 _current: contextvars.ContextVar[CallTimes | None] = contextvars.ContextVar("call_times", default=None)

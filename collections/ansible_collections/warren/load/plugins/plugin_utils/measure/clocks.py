@@ -16,7 +16,7 @@ import typing as t
 from collections.abc import Iterable, Mapping
 
 from ...module_utils.records.measurement import Value, read, rows_at, text_at, tree_at
-from ..results.model import Measurements
+from ..results.model import Environment, Measurements
 
 Row = Mapping[str, object]
 
@@ -62,7 +62,7 @@ class Clocks:
     """The offsets of a run's clocks. Each of ``hosts`` has a ``name``, and a ``clock_offset`` from the controller."""
 
     def __init__(self, hosts: Iterable[Row] = (), generator: str = "") -> None:
-        raw_offsets = {text_at(host, "name"): offset for host in hosts if (offset := read(host, "clock_offset"))}
+        raw_offsets = {str(host["name"]): offset for host in hosts if (offset := read(host.get("clock_offset")))}
         generator_offset = raw_offsets.get(generator, Value(0.0))
         self.controller = Offset(-generator_offset.value, _half_width(generator_offset))
         self.offsets = {
@@ -73,9 +73,9 @@ class Clocks:
         }
 
     @classmethod
-    def of_environment(cls, environment: object) -> Clocks:
+    def of_environment(cls, environment: Environment) -> Clocks:
         """Return the clocks that the results of a run record."""
-        return cls(rows_at(environment, "hosts"), text_at(environment, "generator"))
+        return cls(environment.get("hosts", ()), environment.get("generator") or "")
 
     @property
     def uncertainties(self) -> dict[str, float]:

@@ -7,7 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...module_utils.records.measurement import Value, count_at, read, value_at
+from ...module_utils.records.figures import Spread
+from ...module_utils.records.measurement import Value, read, value_at
+from ...module_utils.records.shapes import load
 from ..display.blocks import Fact, Note, Table
 
 Entry = str | Fact | Table | Note
@@ -28,17 +30,21 @@ def main_fact(name: str, text: object, detail: str = "") -> Fact:
     return Fact(name, f"{text}{detail}", brief=str(text))
 
 
-def percentiles(name: str, spread: object, statistic_names: str = "p50 p95 p99") -> Iterator[Entry]:
+def percentiles(name: str, spread: Spread, statistic_names: str = "p50 p95 p99") -> Iterator[Entry]:
     """Yield a report line such as ``p50 1.2ms, p99 3.4ms``, or nothing if none of the statistics was measured.
 
     If there are too few samples for a percentile, the maximum is shown instead.
     """
-    statistics = dict.fromkeys("max" if read(spread, f"{name}.max") else name for name in statistic_names.split())
+    spread = load(Spread, spread or {})
+    figures = spread.statistics
+    statistics = dict.fromkeys(
+        "max" if name in figures and figures[name].max is not None else name for name in statistic_names.split()
+    )
     parts = [
         f"{statistic} {'≥ ' if figure.at_least else ''}{figure}{figure.unit}"
         for statistic in statistics
-        if isinstance(figure := read(spread, statistic), Value)
+        if isinstance(figure := read(figures.get(statistic)), Value)
     ]
     if parts:
-        missing = count_at(spread, "p50.missing")
+        missing = spread.p50.missing
         yield fact(name, ", ".join(parts) + (f"; {missing} not answered" if missing else ""))

@@ -8,9 +8,7 @@ base.py describes what a phase can declare. The code that runs on the generator 
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-
-from ...module_utils.records.measurement import tree_at
+from ..results.model import Results
 from .audit_writes import WriteCheck
 from .await_containers import Await
 from .base import Lines, NoResult, Phase, Span
@@ -83,7 +81,7 @@ def phase_of(step: StepOutline) -> Phase:
     return PHASES.get(step["phase"], USER_TASKS)
 
 
-def standalone_phase(document: Mapping[str, object]) -> Phase | None:
+def standalone_phase(document: Results) -> Phase | None:
     """Return the run's standalone phase (one that creates its own load, such as `capacity`), or None if it had none."""
-    measured = tree_at(document, "measurements")
+    measured = document["measurements"]
     return next((phase for name, phase in PHASES.items() if phase.standalone and measured.get(name)), None)

@@ -15,12 +15,13 @@ from ...module_utils.api.rollout_rpcs import SCALE
 from ...module_utils.api.timers import cycles_seen
 from ...module_utils.generator.engine.arrivals import RISING, schedule_duration
 from ...module_utils.generator.engine.recording import WRONG_REPLY_PREFIX
+from ...module_utils.records.measurement import value_of
+from ...module_utils.records.measurements.calls import LatencyResult, SlowCall
 from ...module_utils.stats.summaries import latency_summary
 from ...module_utils.text import untrusted
 from ...module_utils.text.csv_cells import unescape_formula
 from ...module_utils.text.units import number
 from ..results.file_masking import MAX_SAMPLES_BYTES
-from ..results.model import Measurements
 from ..settings.cluster.inventory import abbreviate_names as some_hosts
 from ..settings.model import Settings
 from . import probe_services, timing
@@ -81,10 +82,11 @@ class CallPhase(Phase[Result]):
             yield from _describe_window(options)
         yield from probe_services.describe(options, spread=is_scheduled)
 
-    def salvage(self, step: InterruptedStep) -> Measurements:
+    def salvage_calls(self, step: InterruptedStep) -> LatencyResult:
+        """Summarize the scheduled calls in the samples of a killed step."""
         path = step.samples / f"{step.key}-samples.csv"
         if not path.is_file():
-            return {}
+            return LatencyResult()
         text = untrusted.read_file(path, MAX_SAMPLES_BYTES).decode("ascii", "replace")
         # Ignore a partial last line, which a killed step may leave.
         rows = [
@@ -101,31 +103,32 @@ class CallPhase(Phase[Result]):
         slowest = heapq.nlargest(
             SLOWEST_CALLS_LISTED, zip(call_times, rows, strict=True), key=lambda pair: pair[0][3] - pair[0][1]
         )
-        return {
-            "method": "+".join(dict.fromkeys(row["method"] for row in rows)),
-            "methods": [],
-            "calls": len(rows),
-            "ok": len(answered),
-            "errors": dict(errors.most_common(20)),
-            "error_count": errors.total(),
-            "rate_planned": None if step.options.get("concurrency") else step.options.get("rate"),
-            "concurrency": step.options.get("concurrency"),
-            "service_time": latency_summary(
+        concurrency = value_of(step.options.get("concurrency"))
+        return LatencyResult(
+            method="+".join(dict.fromkeys(row["method"] for row in rows)),
+            methods=[],
+            calls=len(rows),
+            ok=len(answered),
+            errors=dict(errors.most_common(20)),
+            error_count=errors.total(),
+            rate_planned=None if concurrency else value_of(step.options.get("rate")),
+            concurrency=None if concurrency is None else int(concurrency),
+            service_time=latency_summary(
                 [1e3 * (done - sent) for _origin, _due, sent, done in answered], errors.total()
             ),
-            "response_time": latency_summary(
+            response_time=latency_summary(
                 [1e3 * (done - due) for _origin, due, _sent, done in answered], errors.total()
             ),
-            "slowest": [
-                {
-                    "due": round(origin + intended, 3),
-                    "waited": round(1e3 * (done - intended), 3),
-                    "method": row["method"],
-                    "error": row["error"],
-                }
+            slowest=[
+                SlowCall(
+                    due=round(origin + intended, 3),
+                    waited=round(1e3 * (done - intended), 3),
+                    method=row["method"],
+                    error=row["error"],
+                )
                 for (origin, intended, _sent, done), row in slowest
             ],
-        }
+        )
 
 
 def sending_seconds(options: StepOptions) -> float:

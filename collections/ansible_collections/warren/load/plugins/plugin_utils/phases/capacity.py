@@ -5,19 +5,16 @@
 
 from __future__ import annotations
 
-import typing as t
-from collections.abc import Iterator, Mapping
+import copy
+from collections.abc import Iterable, Iterator, Mapping
 
 from ...module_utils.api.known_defects import PLACEMENT
 from ...module_utils.api.timers import HEARTBEAT
 from ...module_utils.generator.capacity.answer import (
-    FITTED,
     HOLLOW,
     LIMITED_BY,
-    PREDICTED,
     WARREN,
     WORKER_CAUSES,
-    SizeFailure,
     add_conclusions,
     bracketing_rows,
     rank_failures,
@@ -27,18 +24,22 @@ from ...module_utils.generator.capacity.options import FIRST_SIZES, MAX_SIZES, S
 from ...module_utils.generator.capacity.search import DIMENSIONS, format_load_size
 from ...module_utils.generator.checks.worker_memory import holder
 from ...module_utils.generator.workload import GLOBAL, workload
-from ...module_utils.node.sampler import counters, heartbeat_errors
-from ...module_utils.records.measurement import lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at
-from ...module_utils.records.measurements.capacity import CapacityResult
+from ...module_utils.node.sampler import counters
+from ...module_utils.records.figures import Figure
+from ...module_utils.records.measurement import read, require
+from ...module_utils.records.measurements.capacity import CapacityResult, Growth, SizeFailure, SizeRow
+from ...module_utils.records.measurements.resources import Resources
+from ...module_utils.records.measurements.tree import Measurements
+from ...module_utils.records.shapes import load as load_record
 from ...module_utils.stats.growth import MIN_SIZES
 from ...module_utils.stats.starvation import is_starved
 from ...module_utils.text.units import clock, number, pluralize, quantity, truncate_list
 from ..display.blocks import Fact, Table
-from ..measure.entries import Entry, fact, main_fact, present_value
+from ..measure.entries import Entry, fact, main_fact
 from ..measure.measures import Measure
 from ..measure.processes.cpu_waits import manager_waits, process_waits
 from ..measure.processes.process_figures import worker_rows
-from ..results.model import Measurements, Results
+from ..results.model import Results
 from ..settings.model import Settings
 from . import timing
 from .base import NOTE, Arguments, Lines, Phase, Span
@@ -49,72 +50,65 @@ from .step import Step, StepOptions
 OVERRUN = 180.0  # seconds allowed beyond the search's time budget, to finish pending calls and stop added nodes
 MEMORY_SHARE = 0.8  # the fraction of a real worker's free memory that containers may use
 MEGABYTE = 1 << 20
-PEAKS = ("manager_rss_max", "worker_rss_max")
 NAMES = {
     "latency_p50": "median latency",
     "scheduler_time": "scheduler time",
     "memory": "manager memory",
     "cpu": "manager CPU",
 }
-COLUMNS = {
-    "latency_p50": "p50 ms",
-    "latency_p99": "p99 ms",
-    "scheduler_time": "Sched. s",
-    "memory": "MB",
-    "cpu": "CPU %",
-}
+COLUMNS = ("p50 ms", "p99 ms", "Sched. s", "MB", "CPU %")
 
 
 def _section(document: Results) -> Iterator[Entry]:
     """Yield the report's Capacity section: the result, the growth of each measurement, and one row per load size."""
-    search = tree_at(document["measurements"], "capacity")
-    if "sizes" not in search:
+    search = document["measurements"].capacity
+    if not search.summary:
         return
-    dimension = text_at(search, "dimension")
     yield "Capacity"
-    yield main_fact("Result", search["summary"])
-    for text in texts_at(search, "evidence")[1:]:
+    yield main_fact("Result", search.summary)
+    for text in search.evidence[1:]:
         yield fact("Also at that size", text)
-    if end_reason := text_at(search, "ended"):
-        yield Fact("Search ended early", end_reason, "warning", brief=end_reason)
+    if search.ended:
+        yield Fact("Search ended early", search.ended, "warning", brief=search.ended)
     if commits := _commits_text(search):
         yield main_fact("Raft commits", commits)
-    growth = tree_at(search, "growth")
-    make_fact = main_fact if any(lookup(fit, "superlinear") for fit in growth.values()) else fact
-    yield make_fact("Faster than linear", _growth_text(growth))
-    if predicted := tree_at(search, "prediction"):
-        kind = "extrapolated" if predicted["extrapolated"] else "interpolated"
-        estimates = "; ".join(_estimate_text(name, predicted[name]) for name in PREDICTED if predicted[name])
+    make_fact = main_fact if any(fit.superlinear for fit in search.growth.values()) else fact
+    yield make_fact("Faster than linear", _growth_text(search.growth))
+    if predicted := search.prediction:
+        kind = "extrapolated" if predicted.extrapolated else "interpolated"
+        figures = {"memory": predicted.memory, "cpu": predicted.cpu}
         estimates = (
-            estimates
+            "; ".join(_estimate_text(name, figure) for name, figure in figures.items() if figure)
             or f"unknown, because these figures were measured at fewer than {MIN_SIZES} of the sizes that held"
         )
-        yield main_fact(f"At {format_load_size(int(require(predicted, 'size')), dimension)} ({kind})", estimates)
-    rows = tuple(
-        (str(row["size"]), *(f"{read(row, name) or '–'}" for name in COLUMNS), outcome_text(row))
-        for row in rows_at(search, "sizes")
-    )
-    yield Table((DIMENSIONS[dimension].capitalize(), *COLUMNS.values(), "Outcome"), rows, (9, 8, 8, 9, 6, 7, 0))
+        yield main_fact(f"At {format_load_size(int(require(predicted.size)), search.dimension)} ({kind})", estimates)
+    rows = tuple(map(_cells, search.sizes))
+    yield Table((DIMENSIONS[search.dimension].capitalize(), *COLUMNS, "Outcome"), rows, (9, 8, 8, 9, 6, 7, 0))
+
+
+def _cells(row: SizeRow) -> tuple[str, ...]:
+    figures = (row.latency_p50, row.latency_p99, row.scheduler_time, row.memory, row.cpu)
+    return (str(row.size), *(f"{read(figure) or '–'}" for figure in figures), outcome_text(row))
 
 
 def held_text(measurements: Measurements) -> str:
     """Format the largest size that held, such as ``891 services``. Empty if there is none."""
-    size = value_at(measurements, "capacity.holds")
-    return format_load_size(int(size), text_at(measurements, "capacity.dimension")) if size else ""
+    search = measurements.capacity
+    return format_load_size(search.holds, search.dimension) if search.holds else ""
 
 
 def undecided_advice(measurements: Measurements) -> str:
     """Return advice on how to extend a search that ended without finding the capacity."""
-    search = tree_at(measurements, "capacity")
-    if search.get("gave_out") not in (None, WARREN):
+    search = measurements.capacity
+    if search.gave_out not in (None, WARREN):
         return "Give the managers, the hollow workers and the generator hosts of their own."
-    if search.get("holds") == search.get("max_size"):
-        if search.get("capped_by") not in (None, "warren_load_capacity_max"):
+    if search.holds == search.max_size:
+        if search.capped_by not in ("", "warren_load_capacity_max"):
             return "Run again with -e warren_load_worker_kind=hollow, whose containers need no memory."
-        return f"Run again with a higher warren_load_capacity_max{present_value(search, 'max_size')}."
-    if any(row["recovery"] and row["failures"] for row in rows_at(search, "sizes")):
-        return f"Run again with a warren_load_capacity_start between {search['holds']} and {search['fails_at']}."
-    return f"Run again with a higher warren_load_capacity_budget{present_value(search, 'budget')}."
+        return f"Run again with a higher warren_load_capacity_max (now {read(search.max_size):g})."
+    if any(row.recovery and row.failures for row in search.sizes):
+        return f"Run again with a warren_load_capacity_start between {search.holds} and {search.fails_at}."
+    return f"Run again with a higher warren_load_capacity_budget (now {read(search.budget):g})."
 
 
 class Capacity(Phase[CapacityResult]):
@@ -232,7 +226,9 @@ class Capacity(Phase[CapacityResult]):
             )
 
     def fold(self, run: FoldInput) -> Measurements:
-        return add_sampler_readings(run.measurements, run.seen.resources, run.seen.uncertainties)
+        return add_sampler_readings(
+            run.measurements, load_record(Resources, run.seen.resources), run.seen.uncertainties
+        )
 
 
 def _container_limit(options: StepOptions) -> int | None:
@@ -266,83 +262,83 @@ def _fixed_load_text(options: StepOptions) -> str:
 
 
 def add_sampler_readings(
-    measurements: Measurements, resources: Measurements, uncertainties: Mapping[str, float]
+    measurements: Measurements, resources: Resources, uncertainties: Mapping[str, float]
 ) -> Measurements:
     """Add other hosts' memory and CPU readings, and real workers' failed heartbeats, to each size of a search.
 
     Return only the measurements that changed.
     """
-    if "sizes" not in (search := tree_at(measurements, "capacity")):
-        return {}
-    waits = manager_waits(resources, uncertainties).values()
-    hollow_waits = process_waits(rows_at(resources, "others"), uncertainties).values()
-    sizes = []
-    for row in rows_at(search, "sizes"):
-        window = require(row, "started"), require(row, "ended")
-        readings = {
-            "memory": [
-                max(value for _at, value in points) / MEGABYTE for points in _readings_within(resources, "rss", window)
-            ],
-            "cpu": [
-                100 * (points[-1][1] - points[0][1]) / (points[-1][0] - points[0][0])
-                for points in _readings_within(resources, "cpu", window)
-                if points[-1][0] > points[0][0]
-            ],
-            "cpu_wait": [min(100.0, 100 * share) for wait in waits if (share := wait.mean(window)) is not None],
-        }
-        new_columns = {name: round(max(values), 2) for name, values in readings.items() if values and row[name] is None}
-        new_columns |= _commits_within(resources, window)
-        limit, memory = value_at(search, "memory_limit"), new_columns.get("memory")
-        new_failures = []
-        if limit and memory and memory >= limit:
-            text = f"Manager memory was {quantity(memory, 'MB')} (limit < {quantity(limit, 'MB')})"
-            new_failures = [SizeFailure(cause="memory", of=WARREN, evidence=text)]
+    search = measurements.capacity
+    if not search.dimension:
+        return Measurements()
+    managers, waits = resources.managers, manager_waits(resources, uncertainties).values()
+    hollow_waits = process_waits(resources.others, uncertainties).values()
+    sizes = [copy.copy(row) for row in search.sizes]
+    for row in sizes:
+        window = row.started, row.ended
         wait_share = max((wait.mean(window) or 0.0 for wait in hollow_waits), default=0.0)
-        failures = [
-            _reattribute_failure(failure, wait_share) for failure in t.cast("list[SizeFailure]", row["failures"])
-        ]
-        if not any(failure["cause"] == "heartbeats" and failure["of"] == WARREN for failure in failures):
-            new_failures += _failed_heartbeats(resources, window)
-        sizes.append(row | new_columns | {"failures": failures + new_failures})
-    changed: Measurements = {"capacity": add_conclusions(search | {"sizes": sizes})}
-    if usage := tree_at(measurements, "resources"):
-        note = {"unjudged": "the peak includes sizes that failed; the capacity search judges each size separately"}
-        changed["resources"] = usage | {name: tree_at(usage, name) | note for name in PEAKS if usage.get(name)}
+        failures = [_reattribute_failure(failure, wait_share) for failure in row.failures]
+        has_late_heartbeats = any(failure.cause == "heartbeats" and failure.of == WARREN for failure in failures)
+        if row.memory is None:
+            readings = _readings_within((manager.counters.rss for manager in managers), window)
+            row.memory = _highest(value / MEGABYTE for points in readings for _at, value in points)
+            if search.memory_limit and row.memory and row.memory >= search.memory_limit:
+                text = (
+                    f"Manager memory was {quantity(row.memory, 'MB')} (limit < {quantity(search.memory_limit, 'MB')})"
+                )
+                failures.append(SizeFailure(cause="memory", of=WARREN, evidence=text))
+        if row.cpu is None:
+            row.cpu = _highest(
+                100 * rate for rate in _rates_within((manager.counters.cpu for manager in managers), window)
+            )
+        if row.cpu_wait is None:
+            row.cpu_wait = _highest(
+                min(100.0, 100 * share) for wait in waits if (share := wait.mean(window)) is not None
+            )
+        rate = sum(_rates_within((manager.counters.commits for manager in managers), window))
+        time_share = sum(_rates_within((manager.counters.commit_time for manager in managers), window))
+        if rate and time_share:
+            row.commit_rate, row.commit_time = round(rate, 2), round(1e3 * time_share / rate, 2)
+        row.failures = failures if has_late_heartbeats else failures + _failed_heartbeats(resources, window)
+    changed = Measurements(capacity=add_conclusions(search | CapacityResult(sizes=sizes)))
+    if usage := measurements.resources:
+        note = Figure(unjudged="the peak includes sizes that failed; the capacity search judges each size separately")
+        changed.resources = usage | Resources()
+        if usage.manager_rss_max:
+            changed.resources.manager_rss_max = usage.manager_rss_max | note
+        if usage.worker_rss_max:
+            changed.resources.worker_rss_max = usage.worker_rss_max | note
     return changed
 
 
-def _failed_heartbeats(resources: Measurements, window: tuple[float, float]) -> list[SizeFailure]:
+def _highest(values: Iterable[float]) -> float | None:
+    return max((round(value, 2) for value in values), default=None)
+
+
+def _failed_heartbeats(resources: Resources, window: tuple[float, float]) -> list[SizeFailure]:
     """Return a failure if the real workers logged enough errors for heartbeats that they sent in ``window``."""
     # A late heartbeat is logged when its deadline passes, so the first errors belong to the time before the window.
     sent_within = window[0] + min(HEARTBEAT, (window[1] - window[0]) / 2), window[1]
     errors_by_worker = {}
     for worker in worker_rows(resources):
         start, end = sent_within
-        totals = next(iter(counters.decode(text_at(worker, f"counters.{heartbeat_errors.METRIC}"))), [])
+        totals = next(iter(counters.decode(worker.counters.heartbeats_failed)), [])
         before, after = (
             max((total for read_at, total in totals if read_at <= moment), default=0) for moment in (start, end)
         )
         if after > before:
-            errors_by_worker[text_at(worker, "name")] = int(after - before)
+            errors_by_worker[worker.name] = int(after - before)
     if (count := sum(errors_by_worker.values())) < MIN_FAILED_CALLS:
         return []
     evidence = f"{truncate_list(list(errors_by_worker), 2)} logged {pluralize(count, 'late or failed heartbeat')}"
     return [SizeFailure(cause="heartbeats", of=WARREN, evidence=evidence)]
 
 
-def _commits_within(resources: Measurements, window: tuple[float, float]) -> dict[str, float]:
-    """Return the Raft ``commit_rate`` per second and mean ``commit_time`` in ms in ``window``, or {} if unseen."""
-    rate, time_share = (
-        sum(
-            (points[-1][1] - points[0][1]) / (points[-1][0] - points[0][0])
-            for points in _readings_within(resources, name, window)
-            if points[-1][0] > points[0][0]
-        )
-        for name in ("commits", "commit_time")
-    )
-    return (
-        {"commit_rate": round(rate, 2), "commit_time": round(1e3 * time_share / rate, 2)} if rate and time_share else {}
-    )
+def _rates_within(encoded: Iterable[str], window: tuple[float, float]) -> Iterator[float]:
+    """Yield how much each of some counters rose per second in ``window``."""
+    for points in _readings_within(encoded, window):
+        if points[-1][0] > points[0][0]:
+            yield (points[-1][1] - points[0][1]) / (points[-1][0] - points[0][0])
 
 
 def _reattribute_failure(failure: SizeFailure, wait_share: float) -> SizeFailure:
@@ -350,57 +346,51 @@ def _reattribute_failure(failure: SizeFailure, wait_share: float) -> SizeFailure
 
     ``wait_share`` is the fraction of the time that the hollow workers waited for a CPU.
     """
-    if not is_starved(wait_share, unfinished=True) or failure["of"] != WARREN or failure["cause"] not in WORKER_CAUSES:
+    if not is_starved(wait_share, unfinished=True) or failure.of != WARREN or failure.cause not in WORKER_CAUSES:
         return failure
-    evidence = f"{failure['evidence']}, while hollow workers waited {min(1.0, wait_share):.0%} of the time for a CPU"
-    return SizeFailure(cause=failure["cause"], of=HOLLOW, evidence=evidence)
+    evidence = f"{failure.evidence}, while hollow workers waited {min(1.0, wait_share):.0%} of the time for a CPU"
+    return SizeFailure(cause=failure.cause, of=HOLLOW, evidence=evidence)
 
 
-def _readings_within(
-    resources: Measurements, name: str, window: tuple[float, float]
-) -> Iterator[list[tuple[float, float]]]:
-    """Yield each manager's (time, value) readings of the counter ``name`` between the two times in ``window``."""
+def _readings_within(encoded: Iterable[str], window: tuple[float, float]) -> Iterator[list[tuple[float, float]]]:
+    """Yield the (time, value) readings of each of some counters between the two times in ``window``."""
     start, end = window
-    for manager in rows_at(resources, "managers"):
-        for series in counters.decode(text_at(manager, f"counters.{name}")):
+    for text in encoded:
+        for series in counters.decode(text):
             if points := [point for point in series if start <= point[0] <= end]:
                 yield points
 
 
-def outcome_text(row: Measurements) -> str:
+def outcome_text(row: SizeRow) -> str:
     """Return the table cell that says whether the cluster sustained a load size, e.g. "holds" or "fails: memory"."""
-    if not row["failures"]:
-        return "recovered" if row["recovery"] else "holds"
+    if not row.failures:
+        return "recovered" if row.recovery else "holds"
     failure = rank_failures(row)[0]
-    return f"{'not recovered' if row['recovery'] else 'fails'}: {LIMITED_BY.get(failure['of'], failure['cause'])}"
+    return f"{'not recovered' if row.recovery else 'fails'}: {LIMITED_BY.get(failure.of, failure.cause)}"
 
 
-def exponent_text(exponent: object) -> str:
+def exponent_text(exponent: Figure) -> str:
     """Format a growth exponent with its interval: ``size^1.9 (1.7 to 2.1)``."""
-    return f"size^{read(exponent)} ({read(exponent, 'low')} to {read(exponent, 'high')})"
+    return f"size^{read(exponent)} ({read(exponent.low)} to {read(exponent.high)})"
 
 
-def _commits_text(search: Measurements) -> str:
+def _commits_text(search: CapacityResult) -> str:
     """Format the Raft commits at the two sizes that bracket the capacity. Heartbeats and placements wait for them."""
     return "; ".join(
-        f"{read(row, 'commit_rate')}/s, {read(row, 'commit_time')} ms each, at "
-        + format_load_size(row["size"], text_at(search, "dimension"))
-        for row in bracketing_rows(rows_at(search, "sizes"))
-        if row and row.get("commit_rate")
+        f"{read(row.commit_rate)}/s, {read(row.commit_time)} ms each, at "
+        + format_load_size(row.size, search.dimension)
+        for row in bracketing_rows(search.sizes)
+        if row and row.commit_rate
     )
 
 
-def _growth_text(growth: Measurements) -> str:
+def _growth_text(growth: Mapping[str, Growth]) -> str:
     if not growth:
         return f"unknown, because fewer than {MIN_SIZES} sizes held"
-    clauses = [
-        f"{NAMES[name]}, as {exponent_text(lookup(fit, 'exponent'))}"
-        for name, fit in growth.items()
-        if lookup(fit, "superlinear")
-    ]
+    clauses = [f"{NAMES[name]}, as {exponent_text(fit.exponent)}" for name, fit in growth.items() if fit.superlinear]
     return "; ".join(clauses) or "nothing that the data shows"
 
 
-def _estimate_text(name: str, estimate: object) -> str:
-    interval = f"{read(estimate, 'low')} to {read(estimate, 'high')}"
-    return f"{NAMES[name]} {quantity(require(estimate), FITTED[name])} ({interval})"
+def _estimate_text(name: str, estimate: Figure) -> str:
+    interval = f"{read(estimate.low)} to {read(estimate.high)}"
+    return f"{NAMES[name]} {quantity(require(estimate), estimate.unit)} ({interval})"

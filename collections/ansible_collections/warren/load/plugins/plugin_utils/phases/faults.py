@@ -11,12 +11,16 @@ from collections.abc import Iterator
 from ...module_utils.generator.phases.faults.restart_watch import STALL_TIMEOUT
 from ...module_utils.node.faults.fault_kinds import FATAL, RESTARTING
 from ...module_utils.node.faults.restart import Restart
-from ...module_utils.records.measurement import Measurement, lookup, read, require, rows_at, tail_of, tree_at, value_at
+from ...module_utils.records.figures import Figure
+from ...module_utils.records.measurement import Measurement, read, require, tail_of
+from ...module_utils.records.measurements.calls import PeriodCalls
 from ...module_utils.records.measurements.faults import FaultStepResult
+from ...module_utils.records.measurements.resources import Resources
+from ...module_utils.records.measurements.tree import Measurements
 from ...module_utils.text.units import number
 from ..measure.entries import Entry, fact, main_fact
 from ..measure.faults import fault_episodes, fault_exits, fault_restarts
-from ..results.model import Measurements, Results
+from ..results.model import Results
 from ..settings import fault_plans
 from ..settings.model import Settings
 from .audit_writes import write_entries
@@ -31,26 +35,26 @@ _SETTINGS = ("after", "seconds", "count", "loss", "offset", "memory", "disk_rate
 def _section(document: Results) -> Iterator[Entry]:
     """Yield the report section on the injected faults and how the cluster reacted to them."""
     measured = document["measurements"]
-    if not rows_at(measured, "faults.faults"):
+    if not measured.faults.faults:
         return
     yield "Faults"
-    load_start = value_at(measured, "create.first_sent")
+    load_start = measured.create.first_sent
     episodes = list(fault_episodes.each(measured))
     for fault_number, episode in enumerate(episodes, 1):
-        for fault in rows_at(episode, "faults.faults"):
-            start, end = require(fault, "start"), value_at(fault, "end")
+        for fault in episode.faults.faults:
+            start, end = fault.start, fault.end
             start_text = f"{start - load_start:.1f}s after the first create" if load_start is not None else "under load"
             if end is not None:
                 duration_text = f"for {end - start:.1f}s"
-            elif fault["kind"] in FATAL or lookup(fault, "evidence.final"):
+            elif fault.kind in FATAL or fault.proof.final:
                 duration_text = "for good"
             else:
                 duration_text = "duration unknown"
             name = f"Fault {fault_number}" if len(episodes) > 1 else "Fault"
             yield main_fact(
                 name,
-                f"{fault['kind']} of {fault['target']}, {start_text}, {duration_text}",
-                "" if end is None else f"; {fault['outcome']}",
+                f"{fault.kind} of {fault.target}, {start_text}, {duration_text}",
+                "" if end is None else f"; {fault.outcome}",
             )
         for restart in fault_restarts.recorded(episode):
             yield main_fact(
@@ -59,49 +63,51 @@ def _section(document: Results) -> Iterator[Entry]:
         yield from _failover_entries(episode)
         yield from _worker_loss_entries(episode)
         yield from _latency_entries(episode)
-    yield from write_entries(tree_at(measured, "audit_writes"))
+    yield from write_entries(measured.audit_writes)
 
 
 def _latency_entries(episode: Measurements) -> Iterator[Entry]:
     """Yield the report's lines on the response times before, during and after a fault."""
-    latency = tree_at(episode, "loss.latency")
-    periods = {
-        name: tree_at(latency, name) for name in ("before", "during", "after") if value_at(latency, f"{name}.calls")
-    }
+    latency = episode.loss.latency
+    all_periods = {"before": latency.before, "during": latency.during, "after": latency.after}
+    periods = {name: period for name, period in all_periods.items() if period.calls}
     if not periods:
         return
-    tail = "max" if any(tail_of(period["response_time"]) == "max" for period in periods.values()) else "p99"
+    tail = "max" if any(tail_of(period.response_time) == "max" for period in periods.values()) else "p99"
     for statistic, make_fact in (("p50", main_fact), (tail, fact)):
         yield make_fact(
             f"Latency {statistic}",
             ", ".join(f"{_response_time_text(period, statistic)} {name}" for name, period in periods.items()),
         )
     counts = (
-        f"{period['calls']} {name}" + (f" ({period['failed']} failed)" if period["failed"] else "")
+        f"{period.calls} {name}" + (f" ({period.failed} failed)" if period.failed else "")
         for name, period in periods.items()
     )
-    yield fact(f"Calls of {latency['method']}", ", ".join(counts))
+    yield fact(f"Calls of {latency.method}", ", ".join(counts))
 
 
-def _response_time_text(calls: Measurements, statistic: str) -> str:
+def _response_time_text(calls: PeriodCalls, statistic: str) -> str:
     """Format a statistic of some calls' response times. Failed calls count as the slowest."""
-    time, tail_share = read(calls, f"response_time.{statistic}"), {"p50": 0.5, "p99": 0.01}.get(statistic, 0.0)
-    return f"{time}ms" if time and require(calls, "failed") <= tail_share * require(calls, "calls") else "no reply"
+    time, tail_share = (
+        read(calls.response_time.statistics.get(statistic)),
+        {"p50": 0.5, "p99": 0.01}.get(statistic, 0.0),
+    )
+    return f"{time}ms" if time and require(calls.failed) <= tail_share * require(calls.calls) else "no reply"
 
 
 def _failover_entries(measured: Measurements) -> Iterator[Entry]:
     """Yield the report's lines on a failover: how long the election took, and how long writes and reads were down."""
-    failover = tree_at(measured, "failover")
+    failover = measured.failover
     if not failover:
         return
-    if election := read(failover, "election"):
-        text = f"{failover['leader']}, {election:.2f}s after the fault began"
-        first_write = read(failover, "first_write")
+    if election := read(failover.election):
+        text = f"{failover.leader}, {election:.2f}s after the fault began"
+        first_write = read(failover.first_write)
         yield main_fact("New Leader", text, f"; its first write after {first_write:.2f}s" if first_write else "")
-    since = "Start-up" if lookup(measured, "loss.restart") else "the Fault"
-    name = f"Write Outage After {since}" if failover.get("imposed") else "Write Outage"
-    yield fact(name, _outage_text(read(failover, "write_outage"), recovered=bool(failover["recovered"])))
-    reads = {name: read(outage) for name, outage in tree_at(failover, "reads").items()}
+    since = "Start-up" if measured.loss.restart else "the Fault"
+    name = f"Write Outage After {since}" if failover.imposed else "Write Outage"
+    yield fact(name, _outage_text(read(failover.write_outage), recovered=bool(failover.recovered)))
+    reads = {name: read(outage) for name, outage in failover.reads.items()}
     texts = (f"{name} {outage:.2f}s" if outage else f"{name} not measured" for name, outage in reads.items())
     yield fact("Longest Read Outage", ", ".join(texts))
 
@@ -117,22 +123,22 @@ def _outage_text(outage: Measurement, *, recovered: bool) -> str:
 
 def _worker_loss_entries(measured: Measurements) -> Iterator[Entry]:
     """Yield the report's lines on the workers that a fault took down, and on the replacement of their containers."""
-    loss = tree_at(measured, "loss")
+    loss = measured.loss
     if not loss:
         return
-    detection, all_down = value_at(loss, "detection"), value_at(loss, "all_down")
-    text = f"{loss['down']} of {loss['workers']} went down"
+    detection, all_down = loss.detection.value, loss.all_down.value
+    text = f"{loss.down} of {loss.workers} went down"
     # While the only manager is unreachable, we cannot observe when it marks a worker down.
-    if detection is not None and not lookup(measured, "failover.imposed"):
+    if detection is not None and not measured.failover.imposed:
         range_end = f" to {all_down:.1f}s" if all_down is not None and round(all_down, 1) > round(detection, 1) else ""
         text += f" {detection:.1f}s{range_end} after the fault began"
-    return_time = read(loss, "returned")
+    return_time = read(loss.returned)
     return_text = f", {return_time}s after the fault ended" if return_time and not return_time.at_least else ""
-    yield main_fact("Workers", f"{text}; {loss['ready_end']} ready in the end{return_text}")
-    replacement, restore_time = value_at(loss, "replacement"), value_at(loss, "restored")
-    text = f"{loss['replaced']} replaced" + (f" within {replacement:.1f}s" if replacement is not None else "")
+    yield main_fact("Workers", f"{text}; {loss.ready_end} ready in the end{return_text}")
+    replacement, restore_time = loss.replacement.value, loss.restored.value
+    text = f"{loss.replaced} replaced" + (f" within {replacement:.1f}s" if replacement is not None else "")
     if restore_time is None:
-        text += f", {loss['missing']} missing"
+        text += f", {loss.missing} missing"
     else:
         text += f", all running again after {restore_time:.1f}s"
     if replacement or restore_time:
@@ -195,17 +201,16 @@ class Faults(FaultPhase[FaultStepResult]):
             yield NOTE, PlanRemark(sentence)
 
     def other_starts(self, measurements: Measurements) -> Iterator[tuple[Measurement, str]]:
-        return ((read(fault, "start"), self.name) for fault in rows_at(measurements, "faults.faults"))
+        return ((read(fault.start), self.name) for fault in measurements.faults.faults)
 
     def fold(self, run: FoldInput) -> Measurements:
         if not run.seen.fault_target:
-            return {}
+            return Measurements()
         measured = fault_episodes.measure(
             run.steps, run.records, run.seen.hosts, run.seen.generator, run.seen.fault_target
         )
-        resources = tree_at(run.measurements, "resources")
-        if exits := tree_at(resources, "ended"):
-            processes = (row for kind in ("managers", "workers") for row in rows_at(resources, kind))
-            crash_count = sum(any(fault_exits.own_exits(row, measured)) for row in processes)
-            measured["resources"] = resources | {"crashed": exits | {"value": crash_count}}
+        resources = run.measurements.resources
+        if resources.ended:
+            crash_count = sum(any(fault_exits.own_exits(row, measured)) for row in resources.nodes)
+            measured.resources = resources | Resources(crashed=resources.ended | Figure(value=crash_count))
         return measured

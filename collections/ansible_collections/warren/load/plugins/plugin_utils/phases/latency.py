@@ -6,68 +6,71 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from ...module_utils.generator.engine.arrivals import RISING
 from ...module_utils.generator.side_by_side.spec import PAIRED
-from ...module_utils.records.measurement import lookup, read, rows_at, tail_of, text_at, value_at
-from ...module_utils.records.measurements.calls import LatencyResult
+from ...module_utils.records.figures import Spread
+from ...module_utils.records.measurement import read, tail_of, value_of
+from ...module_utils.records.measurements.calls import GeneratorCalls, LatencyResult
 from ...module_utils.text.units import quantity
 from ..display.blocks import Table
 from ..display.wording import rate_text
 from ..measure.entries import Entry
 from ..measure.measures import Measure
-from ..results.model import Measurements, Results
+from ..results.model import Results
 from . import call_phase, timing
 from .base import NOTE, Arguments, Lines, Span
+from .folding import InterruptedStep
 from .planned_load import Demand
 from .step import StepOptions
 
 
 def _rates_section(document: Results) -> Iterator[Entry]:
     """Yield the report section that shows the latency at each call rate, if the rate increased during the step."""
-    rows = rows_at(document["measurements"], "latency.rates")
+    rows = document["measurements"].latency.rates
     if not rows:
         return
     yield "API Latency by Rate"
     cells: list[tuple[str, ...]] = []
-    several_methods = len({row["method"] for row in rows}) > 1
-    heading, tail = "", _tail_statistic(rows)
+    several_methods = len({row.method for row in rows}) > 1
+    heading, tail = "", _tail_statistic(row.response_time for row in rows)
     for row in rows:
-        if several_methods and row["method"] != heading:
-            heading = text_at(row, "method")
+        if several_methods and row.method != heading:
+            heading = row.method
             cells.append((heading,))
-        low, high = read(row, "low"), read(row, "high")
+        low, high = read(row.low), read(row.high)
         rate = f"{high}" if low == high else f"{low} to {high}"
-        times = (read(row, f"response_time.{name}") for name in ("p50", tail))
+        times = (read(row.response_time.statistics.get(name)) for name in ("p50", tail))
         texts = (f"{'≥ ' if time.at_least else ''}{time}ms" if time else "–" for time in times)
-        cells.append((rate, str(row["calls"]), str(row["error_count"]), *texts))
+        cells.append((rate, str(row.calls), str(row.error_count), *texts))
     yield Table(("Calls/s", "Calls", "Errors", "p50", tail), tuple(cells), (13, 7, 7, 9, 9))
 
 
-def _tail_statistic(rows: list[Measurements]) -> str:
+def _tail_statistic(spreads: Iterable[Spread]) -> str:
     """Return which tail latency statistic a table shows: "p99", or "max" if any row has too few calls for a p99."""
-    return "max" if any(tail_of(row.get("response_time")) == "max" for row in rows) else "p99"
+    return "max" if any(tail_of(spread) == "max" for spread in spreads) else "p99"
 
 
 def _generators_section(document: Results) -> Iterator[Entry]:
     """Yield the report's table of the calls that each load generator sent, if there were several generators."""
-    rows = rows_at(document["measurements"], "latency.generators")
+    rows = document["measurements"].latency.generators
     if not rows:
         return
     yield "Generators"
-    headings = ("Generator", "Sent", _tail_statistic(rows), "Send lag p99", "Clock ahead", "Audit")
-    yield Table(headings, tuple(_generator_cells(row, _tail_statistic(rows)) for row in rows), (16, 16, 9, 13, 17, 0))
+    tail = _tail_statistic(row.response_time for row in rows)
+    headings = ("Generator", "Sent", tail, "Send lag p99", "Clock ahead", "Audit")
+    yield Table(headings, tuple(_generator_cells(row, tail) for row in rows), (16, 16, 9, 13, 17, 0))
 
 
-def _generator_cells(row: Measurements, tail: str) -> tuple[str, ...]:
-    times = (value_at(row, f"response_time.{tail}"), value_at(row, "audit.send_lag_p99_ms"))
+def _generator_cells(row: GeneratorCalls, tail: str) -> tuple[str, ...]:
+    times = (value_of(row.response_time.statistics.get(tail)), row.audit.send_lag_p99_ms)
     clock = "–"
-    if (offset := read(row, "clock_offset")) and offset.low is not None and offset.high is not None:
+    if (offset := read(row.clock_offset)) and offset.low is not None and offset.high is not None:
         clock = f"{1e3 * offset.value:+.1f} ± {500 * (offset.high - offset.low):.1f} ms"
-    audit = "lost" if row["lost"] else "fit to measure" if lookup(row, "audit.valid") else "not fit to measure"
+    audit = "lost" if row.lost else "fit to measure" if row.audit.valid else "not fit to measure"
     time_cells = ("–" if time is None else quantity(time, "ms") for time in times)
-    return (text_at(row, "name"), f"{row['sent']} of {row['calls']}", *time_cells, clock, audit)
+    return (row.name, f"{row.sent} of {row.calls}", *time_cells, clock, audit)
 
 
 def _result_paths(statistic: str) -> tuple[str, ...]:
@@ -118,7 +121,7 @@ class Latency(call_phase.CallPhase[LatencyResult]):
 
     def conditions(self, measurements: LatencyResult) -> dict[str, str | None]:
         # A side-by-side round lasts a fixed time.
-        return {"number of measured calls": None} if measurements.get("arrivals") == PAIRED else {}
+        return {"number of measured calls": None} if measurements.arrivals == PAIRED else {}
 
     def arguments(self, options: StepOptions) -> Arguments:
         return super().arguments(options) | {
@@ -162,5 +165,8 @@ class Latency(call_phase.CallPhase[LatencyResult]):
                 "latency is reported but not judged.",
             )
 
-    def timed_calls(self, measurements: LatencyResult) -> Measurements:
+    def timed_calls(self, measurements: LatencyResult) -> LatencyResult:
         return measurements
+
+    def salvage(self, step: InterruptedStep) -> LatencyResult:
+        return self.salvage_calls(step)

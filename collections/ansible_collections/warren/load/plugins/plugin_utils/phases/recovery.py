@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 from ...module_utils.node.faults.fault_kinds import RESTARTING
-from ...module_utils.records.measurement import value_at
 from ...module_utils.records.measurements.faults import RecoveryResult
 from ..measure.measures import Measure
 from ..settings import fault_plans
@@ -32,7 +31,7 @@ class RecoveryPhase(FaultPhase[RecoveryResult]):
         return "fault" in step and step["fault"]["steady"]
 
     def gave_up(self, measurements: RecoveryResult) -> bool:
-        return measurements.get("settled") is False
+        return measurements.settled is False
 
     def arguments(self, options: StepOptions) -> Arguments:
         factor = options["clock_factor"]
@@ -41,7 +40,7 @@ class RecoveryPhase(FaultPhase[RecoveryResult]):
         return {**arguments, "steady": is_steady(options) or None, "_restarts": restarts or None}
 
     def steady_since(self, measurements: RecoveryResult) -> float | None:
-        return value_at(measurements, "ended") if measurements.get("settled") else None
+        return measurements.ended if measurements.settled else None
 
     def estimate(self, options: StepOptions) -> Span:
         """Estimate the time from the step's start until the cluster has recovered."""

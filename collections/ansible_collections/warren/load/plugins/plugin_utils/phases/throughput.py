@@ -8,13 +8,16 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...module_utils.api.timers import SCHEDULER_TICK
-from ...module_utils.records.measurement import read, require, rows_at, tree_at, value_at
-from ...module_utils.records.measurements.calls import ThroughputResult
+from ...module_utils.records.figures import Figure
+from ...module_utils.records.measurement import read, require
+from ...module_utils.records.measurements.calls import LatencyResult, ThroughputResult
+from ...module_utils.records.measurements.tree import Measurements
+from ...module_utils.records.record import ABSENT
 from ...module_utils.text.units import pluralize
 from ..display.wording import highest_rate_text, rate_text
 from ..measure.entries import Entry, fact, main_fact, percentiles
 from ..measure.measures import Measure
-from ..results.model import Measurements, Results
+from ..results.model import Results
 from ..settings.model import Settings
 from . import call_phase, timing
 from .base import Arguments, Lines, Span
@@ -29,31 +32,29 @@ MAX_SAMPLES = 300_000  # the maximum number of call samples that the module keep
 
 def _section(document: Results) -> Iterator[Entry]:
     """Yield the report's API Throughput section: the highest call rates reached, then the latency at half the rate."""
-    measured = tree_at(document["measurements"], "throughput")
-    # Omit the section if the step was killed before its first test (key "ab") had results.
-    if "ab" not in measured:
+    measured = document["measurements"].throughput
+    # Omit the section if the step was killed before its first test had results.
+    if not measured.ab:
         return
     yield "API Throughput"
-    for loop in (tree_at(measured, "ab"), tree_at(measured, "parallel"), *rows_at(measured, "wider")):
-        connections = pluralize(int(require(loop, "connections")), "connection")
-        has_clients = "clients" in loop
-        callers_text = (
-            f"{loop['clients']} clients x {loop['calls_each']}" if has_clients else f"{loop['concurrency']} at a time"
-        )
-        yield fact(f"{loop['calls']} calls, {callers_text}, {connections}", _format_rate(loop, "rate"))
-        yield from percentiles("  Service Time", loop["service_time"], "p50 p95 p99 max")
-    highest = value_at(measured, "highest_rate")
+    for loop in (measured.ab, measured.parallel, *measured.wider):
+        connections = pluralize(int(require(loop.connections)), "connection")
+        has_clients = loop.clients is not None
+        callers_text = f"{loop.clients} clients x {loop.calls_each}" if has_clients else f"{loop.concurrency} at a time"
+        yield fact(f"{loop.calls} calls, {callers_text}, {connections}", _format_rate(loop.rate, loop.error_count))
+        yield from percentiles("  Service Time", loop.service_time, "p50 p95 p99 max")
+    highest = measured.highest_rate.value
     yield main_fact("Highest Rate", highest_rate_text(measured) if highest else "none")
-    if planned := tree_at(measured, "planned"):
-        pace = rate_text(planned.get("arrivals"), require(planned, "rate_planned"))
-        yield fact(f"{planned['calls']} calls planned {pace}", _format_rate(planned, "rate_achieved"))
-        yield from percentiles("  Response Time", planned["response_time"], "p50 p95 p99 max")
+    if planned := measured.planned:
+        pace = rate_text(planned.arrivals, require(planned.rate_planned))
+        yield fact(f"{planned.calls} calls planned {pace}", _format_rate(planned.rate_achieved, planned.error_count))
+        yield from percentiles("  Response Time", planned.response_time, "p50 p95 p99 max")
 
 
-def _format_rate(loop: Measurements, path: str) -> str:
+def _format_rate(figure: Figure, errors: int | None) -> str:
     """Format the call rate and the error count of one throughput measurement."""
-    rate = read(loop, path)
-    return (f"{rate:.0f} calls/s" if rate else "no answer") + f", {loop['error_count']} errors"
+    rate = read(figure)
+    return (f"{rate:.0f} calls/s" if rate else "no answer") + f", {errors} errors"
 
 
 class Throughput(call_phase.CallPhase[ThroughputResult]):
@@ -110,17 +111,16 @@ class Throughput(call_phase.CallPhase[ThroughputResult]):
         # The call count and the planned rate depend on the measured throughput, so they may differ between runs.
         return {"number of measured calls": None, "planned rate": None}
 
-    def timed_calls(self, measurements: ThroughputResult) -> Measurements | None:
-        return tree_at(measurements, "planned") or None
+    def timed_calls(self, measurements: ThroughputResult) -> LatencyResult | None:
+        return measurements.planned or None
 
     def fold(self, run: FoldInput) -> Measurements:
         """Return this phase's latency measurements under the key ``latency``, unless the run has a latency step.
 
         This lets the latency objectives be judged in a throughput run too.
         """
-        planned = self.timed_calls(tree_at(run.measurements, self.name))
-        return {key: planned for key in self.yields if planned and key not in run.measurements}
+        planned = run.measurements.throughput.planned
+        return Measurements(latency=planned) if planned and not run.measurements.latency else Measurements()
 
-    def salvage(self, step: InterruptedStep) -> Measurements:
-        planned = super().salvage(step)
-        return {"planned": planned} if planned else {}
+    def salvage(self, step: InterruptedStep) -> ThroughputResult:
+        return ThroughputResult(planned=self.salvage_calls(step) or ABSENT)

@@ -11,7 +11,7 @@ import typing as t
 from ...module_utils.api.known_defects import DEFECTS, MANAGER_OUTAGE
 from ...module_utils.judge.conclusion import decide, worst_first
 from ...module_utils.judge.model import RunVerdict
-from ...module_utils.records.measurement import text_at, tree_at
+from ...module_utils.records.measurement import text_at
 from ...module_utils.text.units import all_of, pluralize
 from ..measure.faults.write_check import met_deletes
 from ..report.model import Problem
@@ -130,7 +130,7 @@ def _reason(
     if plan.only:
         yield f"Only the {named(plan.only)} ran."
     cuts = [row.part.run for row in rows if row.check.id == POWER_CUT and row.state == PASSED and row.part]
-    if any(run and not met_deletes(tree_at(run.document, "measurements.audit_writes")) for run in cuts):
+    if any(run and not met_deletes(run.document["measurements"].audit_writes) for run in cuts):
         yield "The power cut tested creates, but no deletes."
     if no_cluster_came_up(parts):
         return

@@ -9,15 +9,16 @@ from __future__ import annotations
 import typing as t
 
 from ...api.errors import TIMEOUT, facts_of
+from ...records.figures import Figure
+from ...records.measurements.capacity import CapacityResult, Growth, Prediction, SizeFailure, SizeRow, Trial
+from ...records.record import NULL
 from ...stats.growth import MIN_SIZES, GrowthCurve
 from ...stats.starvation import is_starved
 from ...stats.summaries import number
 from .search import format_load_size, format_spread
 
 if t.TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-Data = dict[str, t.Any]
+    from collections.abc import Callable, Mapping, Sequence
 
 WARREN, GENERATOR, HOLLOW, CPU = "warren", "generator", "hollow-workers", "shared-cpu"
 LIMITED_BY = {GENERATOR: "the generator", HOLLOW: "the hollow workers", CPU: "a shared CPU"}
@@ -28,7 +29,12 @@ CAUSES = (
 )
 WORKER_CAUSES = ("heartbeats", "nodes", "containers")
 CPU_INDEPENDENT_CAUSES = ("crash", "replies", "refusals", "memory", "creates", "duplicates")
-FITTED = {"latency_p50": "ms", "scheduler_time": "s", "memory": "MB", "cpu": "%"}
+FITTED: dict[str, Callable[[Trial], float | None]] = {
+    "latency_p50": lambda row: row.latency_p50,
+    "scheduler_time": lambda row: row.scheduler_time,
+    "memory": lambda row: row.memory,
+    "cpu": lambda row: row.cpu,
+}
 PREDICTED = ("memory", "cpu")
 # Warren's load testing guide sets targets for the number of nodes, services and containers.
 # TARGETS maps "nodes", "services" and "containers" to their (search dimension, Ansible variable).
@@ -39,22 +45,6 @@ TARGETS = {
 }
 
 
-class _FailureDetails(t.TypedDict, total=False):
-    timed_out: bool  # of failed creates: whether all of them timed out, and none was refused
-
-
-class SizeFailure(_FailureDetails):
-    """A failure at one load size.
-
-    The ``of`` field says what is to blame: Warren, the load generator, the hollow (simulated) workers, or CPU
-    contention with other programs.
-    """
-
-    cause: str
-    of: str
-    evidence: str
-
-
 def failed_creates(failed: int, sent: int, errors: Mapping[str, int]) -> SizeFailure:
     """Describe failed creates by one of their errors. Prefer a refusal, because a busy host can cause a timeout."""
     error = min(errors, key=lambda text: TIMEOUT in facts_of(text), default="no reply")
@@ -63,88 +53,79 @@ def failed_creates(failed: int, sent: int, errors: Mapping[str, int]) -> SizeFai
 
 
 def _starvation_can_cause(failure: SizeFailure) -> bool:
-    return failure.get("timed_out", failure["cause"] not in CPU_INDEPENDENT_CAUSES)
+    return failure.cause not in CPU_INDEPENDENT_CAUSES if failure.timed_out is None else failure.timed_out
 
 
-def rank_failures(row: Mapping[str, t.Any]) -> list[SizeFailure]:
+def rank_failures(row: Trial) -> list[SizeFailure]:
     """Return the failures at one load size, with Warren's own failures first and causes before their symptoms.
 
     If a manager was starved of CPU, failures that starvation can cause are attributed to the host instead of Warren.
     """
-    failures: list[SizeFailure] = sorted(row["failures"], key=lambda failure: CAUSES.index(failure["cause"]))
+    failures = sorted(row.failures, key=lambda failure: CAUSES.index(failure.cause))
     # The CPU wait is summed over all threads, so divide it by the number of cores that the manager used.
-    wait_percent = (row.get("cpu_wait") or 0.0) / max(1.0, (row.get("cpu") or 0.0) / 100)
+    wait_percent = (row.cpu_wait or 0.0) / max(1.0, (row.cpu or 0.0) / 100)
     if is_starved(wait_percent / 100):
         excuse = f", while a manager waited {wait_percent:.0f} % of the time for a CPU that other programs used"
         failures = [
-            SizeFailure(cause=failure["cause"], of=CPU, evidence=failure["evidence"] + excuse)
-            if failure["of"] == WARREN and _starvation_can_cause(failure)
+            SizeFailure(cause=failure.cause, of=CPU, evidence=failure.evidence + excuse)
+            if failure.of == WARREN and _starvation_can_cause(failure)
             else failure
             for failure in failures
         ]
-    return sorted(failures, key=lambda failure: failure["of"] != WARREN)
+    return sorted(failures, key=lambda failure: failure.of != WARREN)
 
 
-def bracketing_rows(rows: Sequence[Data]) -> tuple[Data | None, Data | None]:
+def bracketing_rows(rows: Sequence[SizeRow]) -> tuple[SizeRow | None, SizeRow | None]:
     """Return ``(held_row, failed_row)``: the rows of the largest size that passed and of the smallest that failed.
 
     Each is None if there is no such size. Recovery checks, which repeat a smaller size after a failure, are ignored.
     """
-    search_rows = [row for row in rows if not row["recovery"]]
-    failed_row = min((row for row in search_rows if row["failures"]), key=lambda row: row["size"], default=None)
+    search_rows = [row for row in rows if not row.recovery]
+    failed_row = min((row for row in search_rows if row.failures), key=lambda row: row.size, default=None)
     passed_rows = [
-        row for row in search_rows if not row["failures"] and (failed_row is None or row["size"] < failed_row["size"])
+        row for row in search_rows if not row.failures and (failed_row is None or row.size < failed_row.size)
     ]
-    return max(passed_rows, key=lambda row: row["size"], default=None), failed_row
+    return max(passed_rows, key=lambda row: row.size, default=None), failed_row
 
 
-def add_conclusions(search: Mapping[str, t.Any]) -> Data:
-    """Return a copy of the ``search`` record with conclusions: capacity, bottleneck, summary and growth curves.
-
-    The record must have the keys ``dimension``, ``sizes``, ``max_size`` and ``predict``.
-    """
-    held_row, failed_row = bracketing_rows(search["sizes"])
+def add_conclusions(search: CapacityResult) -> CapacityResult:
+    """Return a copy of ``search`` with what follows from its sizes: capacity, bottleneck, summary and growth curves."""
+    held_row, failed_row = bracketing_rows(search.sizes)
     failures = rank_failures(failed_row) if failed_row else []
-    root_failure: Mapping[str, t.Any] = failures[0] if failures else {}
-    warren_at_fault = root_failure.get("of") == WARREN
-    conclusions = {
-        **search,
-        "holds": held_row["size"] if held_row else 0 if warren_at_fault else None,
-        "rate": held_row.get("rate") if held_row else None,
-        "fails_at": failed_row["size"] if failed_row and warren_at_fault else None,
-        "gave_out": root_failure.get("of"),
-        "cause": root_failure.get("cause"),
-        "evidence": [failure["evidence"] for failure in failures],
-        "summary": _summary(search, held_row, failed_row, root_failure),
-    }
-    return (
-        conclusions
-        | {name: _capacity_measurement(name, conclusions, held_row, failed_row) for name in TARGETS}
-        | _growth_and_prediction(search)
+    root_failure = failures[0] if failures else None
+    warren_at_fault = root_failure is not None and root_failure.of == WARREN
+    result = search | CapacityResult(
+        holds=held_row.size if held_row else 0 if warren_at_fault else None,
+        rate=held_row.rate if held_row else None,
+        fails_at=failed_row.size if failed_row and warren_at_fault else None,
+        gave_out=root_failure.of if root_failure else None,
+        cause=root_failure.cause if root_failure else None,
+        evidence=[failure.evidence for failure in failures],
+        summary=_summary(search.dimension, held_row, failed_row),
     )
+    result.nodes, result.services, result.containers = (_capacity(name, result) for name in TARGETS)
+    return result | _growth_and_prediction(search)
 
 
-def _format_row(row: Data, dimension: str) -> str:
-    spread = format_spread(dimension, row["nodes"], row.get("per_node", 0), row["containers"])
-    rate = f" at {row['rate']:g} calls/s" if "rate" in row and dimension != "rate" else ""
-    return format_load_size(row["size"], dimension) + spread + rate
+def _format_row(row: SizeRow, dimension: str) -> str:
+    spread = format_spread(dimension, row.nodes, row.per_node or 0, row.containers)
+    rate = f" at {row.rate:g} calls/s" if row.rate is not None and dimension != "rate" else ""
+    return format_load_size(row.size, dimension) + spread + rate
 
 
-def _summary(
-    search: Mapping[str, t.Any], held_row: Data | None, failed_row: Data | None, failure: Mapping[str, t.Any]
-) -> str:
-    dimension = search["dimension"]
+def _summary(dimension: str, held_row: SizeRow | None, failed_row: SizeRow | None) -> str:
     held_text = _format_row(held_row, dimension) if held_row else ""
     if failed_row is None:
         return f"holds at least {held_text}; nothing failed" if held_row else "no size was measured"
-    failed_text = str(failed_row["size"]) if held_row else _format_row(failed_row, dimension)
-    if failure["of"] == WARREN:
+    failure = rank_failures(failed_row)[0]
+    failed_text = str(failed_row.size) if held_row else _format_row(failed_row, dimension)
+    if failure.of == WARREN:
         return (
             f"{f'holds {held_text},' if held_row else 'holds no size that was tried, and'} "
-            f"fails at {failed_text}: {failure['evidence']}"
+            f"fails at {failed_text}: {failure.evidence}"
         )
     bound = f"holds at least {held_text}" if held_row else "Warren's limit is unknown"
-    return f"{bound}; at {failed_text} the limit was {LIMITED_BY[failure['of']]}, not Warren: {failure['evidence']}"
+    return f"{bound}; at {failed_text} the limit was {LIMITED_BY[failure.of]}, not Warren: {failure.evidence}"
 
 
 def searched_target(dimension: str, *, has_global: bool) -> str | None:
@@ -157,56 +138,65 @@ def searched_target(dimension: str, *, has_global: bool) -> str | None:
     return next((name for name, (target_dimension, _setting) in TARGETS.items() if target_dimension == dimension), None)
 
 
-def _capacity_measurement(name: str, conclusions: Data, held_row: Data | None, failed_row: Data | None) -> Data:
+def _count(row: SizeRow, target: str) -> int:
+    return {"nodes": row.nodes, "services": row.services, "containers": row.containers}[target]
+
+
+def _capacity(name: str, search: CapacityResult) -> Figure:
     """Return the cluster's capacity in nodes, services or containers, as a measurement that objectives can check."""
     dimension, setting = TARGETS[name]
-    value = held_row[name] if held_row else conclusions["holds"]
-    capacity: Data = {"value": value, "unit": name}
-    has_global = any(row.get("per_node") for row in conclusions["sizes"])
-    if name != searched_target(conclusions["dimension"], has_global=has_global):
-        if conclusions["dimension"] == dimension:
-            return capacity | {"unjudged": "global services are judged by their containers"}
-        if held_row and held_row.get("per_node") and name == "containers":
+    held_row, failed_row = bracketing_rows(search.sizes)
+    value = _count(held_row, name) if held_row else search.holds
+    capacity = Figure(value=value, unit=name)
+    if name != searched_target(search.dimension, has_global=any(row.per_node for row in search.sizes)):
+        if search.dimension == dimension:
+            return capacity | Figure(unjudged="global services are judged by their containers")
+        if held_row and held_row.per_node and name == "containers":
             setting = TARGETS["services"][1]  # a global service has no replicas to raise
-        return capacity | {"capped": setting} if held_row else {"value": None, "unit": name}
-    if failed_row and conclusions["fails_at"]:
-        return capacity | {"low": value, "high": failed_row[name] - 1, "coverage": f"limited by {conclusions['cause']}"}
-    capacity |= {"low": value, "high": None, "at_least": True}
-    if conclusions["holds"] == conclusions["max_size"]:
-        capacity["coverage"] = f"the most that {conclusions.get('capped_by') or 'warren_load_capacity_max'} allows"
+        return capacity | Figure(capped=setting) if held_row else Figure(value=None, unit=name)
+    if failed_row and search.fails_at:
+        return capacity | Figure(low=value, high=_count(failed_row, name) - 1, coverage=f"limited by {search.cause}")
+    capacity |= Figure(low=value, high=None, at_least=True)
+    if search.holds == search.max_size:
+        capacity.coverage = f"the most that {search.capped_by or 'warren_load_capacity_max'} allows"
     return capacity
 
 
-def fit_growth_curves(rows: Sequence[Data]) -> dict[str, GrowthCurve]:
+def fit_growth_curves(rows: Sequence[SizeRow]) -> dict[str, GrowthCurve]:
     """Return each metric's curve against load size, by name. Metrics with too few data points are skipped.
 
     Load sizes that failed are left out, because measurements of an overloaded cluster would distort the curve.
     """
-    first_failure = next((index for index, row in enumerate(rows) if row["failures"]), len(rows))
+    first_failure = next((index for index, row in enumerate(rows) if row.failures), len(rows))
     curves = {}
-    for name in FITTED:
+    for name, figure_of in FITTED.items():
         # Memory stays high for a while after an overload, so ignore memory readings after the first failure.
         usable = rows[:first_failure] if name == "memory" else rows
-        points = [row for row in usable if not (row["failures"] or row["recovery"]) and (row[name] or 0) > 0]
-        if len({row["size"] for row in points}) >= MIN_SIZES:
-            curves[name] = GrowthCurve([row["size"] for row in points], [row[name] for row in points])
+        points = [(row.size, figure_of(row) or 0.0) for row in usable if not (row.failures or row.recovery)]
+        points = [(size, value) for size, value in points if value > 0]
+        if len({size for size, _value in points}) >= MIN_SIZES:
+            curves[name] = GrowthCurve([size for size, _value in points], [value for _size, value in points])
     return curves
 
 
-def _growth_and_prediction(search: Mapping[str, t.Any]) -> Data:
-    curves, size = fit_growth_curves(search["sizes"]), search["predict"]
+def _growth_and_prediction(search: CapacityResult) -> CapacityResult:
+    curves, size = fit_growth_curves(search.sizes), search.predict
     growth = {
-        name: {"exponent": _interval(curve.exponent, "1"), "superlinear": curve.superlinear}
+        name: Growth(exponent=_interval(curve.exponent, "1"), superlinear=curve.superlinear)
         for name, curve in curves.items()
     }
     if not size:
-        return {"growth": growth, "prediction": None}
-    passed_sizes = [row["size"] for row in search["sizes"] if not row["failures"]]
-    values = {name: _interval(curves[name].at(size), FITTED[name]) if name in curves else None for name in PREDICTED}
-    extrapolated = not (passed_sizes and min(passed_sizes) <= size <= max(passed_sizes))
-    return {"growth": growth, "prediction": {"size": size, "extrapolated": extrapolated, **values}}
+        return CapacityResult(growth=growth, prediction=NULL)
+    passed_sizes = [row.size for row in search.sizes if not row.failures]
+    prediction = Prediction(
+        size=size,
+        extrapolated=not (passed_sizes and min(passed_sizes) <= size <= max(passed_sizes)),
+        memory=_interval(curves["memory"].at(size), "MB") if "memory" in curves else NULL,
+        cpu=_interval(curves["cpu"].at(size), "%") if "cpu" in curves else NULL,
+    )
+    return CapacityResult(growth=growth, prediction=prediction)
 
 
-def _interval(estimate: tuple[float, float, float], unit: str) -> Data:
+def _interval(estimate: tuple[float, float, float], unit: str) -> Figure:
     value, low, high = estimate
-    return dict(number(value, unit, low=low, high=high))
+    return number(value, unit, low=low, high=high)

@@ -14,16 +14,20 @@ import subprocess
 import time
 import typing as t
 from collections import Counter
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from ...api.call_times import bucket_to_ms
+from ...records.measurement import require
+from ...records.measurements.resources import HollowStats
+from ...records.record import ABSENT
 from ...records.run_names import node_prefix
+from ...records.shapes import load
+from ...records.step import CallCounts
 from ...text.units import pluralize
 
 if t.TYPE_CHECKING:
-    from collections.abc import Sequence
-
-Snapshot = dict[str, dict[str, t.Any]]  # the statistics of each process, keyed by the path of its stats file
+    from collections.abc import Callable
 
 WORKERS_PER_PROCESS = 1000  # maximum hollow workers per process, because a process can use only one core
 START_TIMEOUT, STOP_TIMEOUT = 30.0, 10.0
@@ -33,7 +37,15 @@ MIN_FAILED_CALLS = 2  # fewer failed calls than this are ignored, because a sing
 MAX_LATE_FRACTION = 0.25  # maximum fraction of late calls before the hollow workers count as overloaded
 FEWEST_LATE = 10
 BUSY_CPU_PERCENT = 90.0  # a process is overloaded if it uses this percentage of a core
-CALLS = {"heartbeats": "heartbeat", "polls": "container poll"}
+
+
+class FleetStats(HollowStats):
+    """The statistics file of a process that runs hollow workers."""
+
+    rpcs: Mapping[str, CallCounts] = ABSENT
+
+
+Snapshot = dict[str, FleetStats]  # by the path of the file
 
 
 class WorkerCalls(t.NamedTuple):
@@ -121,7 +133,7 @@ class WorkerProcesses:
         snapshot = {}
         for path in filter(None, (self._stats_file, *(fleet.stats_file for fleet in self._added_fleets))):
             try:
-                snapshot[str(path)] = json.loads(path.read_text(encoding="utf-8"))
+                snapshot[str(path)] = load(FleetStats, json.loads(path.read_text(encoding="utf-8")))
             except (OSError, ValueError):
                 continue  # the process has not written its statistics yet
         return snapshot
@@ -136,16 +148,15 @@ class WorkerProcesses:
         if self._any_starting:
             return f"a process that runs hollow workers has not started (see {self._folder / 'hollow-workers.log'})"
         for path, stats in after.items():
-            if time.time() - stats["time"] > STALE_AFTER:
-                return f"a process that runs hollow workers has been silent for {time.time() - stats['time']:.0f} s"
-            if (old_stats := before.get(path)) is None or stats["time"] <= old_stats["time"]:
+            if (silence := time.time() - require(stats.time)) > STALE_AFTER:
+                return f"a process that runs hollow workers has been silent for {silence:.0f} s"
+            if (seconds := _seconds_between(before.get(path), stats)) <= 0:
                 continue
-            late_calls, sent_calls = (
-                sum(stats[kind][key] - old_stats[kind][key] for kind in CALLS) for key in ("late", "sent")
-            )
-            cpu = 100 * (stats["cpu_seconds"] - old_stats["cpu_seconds"]) / (stats["time"] - old_stats["time"])
+            calls = _increase(before, {path: stats}, _all_calls)
+            late_calls, sent_calls = calls["late"], calls["sent"]
+            cpu = 100 * (require(stats.cpu_seconds) - require(before[path].cpu_seconds)) / seconds
             if cpu >= BUSY_CPU_PERCENT or late_calls >= max(FEWEST_LATE, MAX_LATE_FRACTION * sent_calls):
-                workers = pluralize(stats["nodes"], "hollow worker")
+                workers = pluralize(stats.nodes or 0, "hollow worker")
                 return (
                     f"the process that runs {workers} used {cpu:.0f} % of a core, "
                     f"and sent {late_calls} of {sent_calls} calls late"
@@ -155,18 +166,31 @@ class WorkerProcesses:
 
 def failed_calls(snapshot: Snapshot) -> int:
     """Return the total number of failed heartbeats and container polls in a snapshot."""
-    return sum(stats[kind]["failed"] for stats in snapshot.values() for kind in CALLS)
+    return sum(_all_calls(stats)["failed"] for stats in snapshot.values())
 
 
-def _counter_increase(before: Snapshot, after: Snapshot, *keys: str) -> Counter[str]:
-    """Return how much the counts under the nested ``keys`` rose between two snapshots, summed over the processes."""
+def _all_calls(stats: FleetStats) -> Counter[str]:
+    return Counter(stats.heartbeats) + Counter(stats.polls)
+
+
+def _seconds_between(before: FleetStats | None, after: FleetStats) -> float:
+    return require(after.time) - require(before.time) if before else 0.0
+
+
+def _increase(before: Snapshot, after: Snapshot, counts_of: Callable[[FleetStats], Mapping[str, int]]) -> Counter[str]:
+    """Return how much some counts rose between two snapshots, summed over the processes."""
     total: Counter[str] = Counter()
     for path, stats in after.items():
-        old_stats = before.get(path, {})
-        for key in keys:
-            stats, old_stats = stats.get(key, {}), old_stats.get(key, {})
-        total += Counter(stats) - Counter(old_stats)
+        total += Counter(counts_of(stats)) - Counter(counts_of(before.get(path, FleetStats())))
     return total
+
+
+def _answered(rpc: str, stats: FleetStats) -> Mapping[str, int]:
+    return stats.rpcs.get(rpc, CallCounts()).answered
+
+
+def _missed_by(kind: str, stats: FleetStats) -> Mapping[str, int]:
+    return stats.missed_by.get(kind, {})
 
 
 def time_calls(before: Snapshot, after: Snapshot, nodes: int) -> WorkerCalls | None:
@@ -176,12 +200,13 @@ def time_calls(before: Snapshot, after: Snapshot, nodes: int) -> WorkerCalls | N
     """
     share, slowest, timed_workers = 0.0, 0.0, 0
     for path, stats in after.items():
-        if path not in before or (seconds := stats["time"] - before[path]["time"]) <= 0:
+        if (seconds := _seconds_between(before.get(path), stats)) <= 0:
             continue
         beats, polls = (
-            _counter_increase(before, {path: stats}, "rpcs", rpc, "answered") for rpc in ("Heartbeat", "ListContainers")
+            _increase(before, {path: stats}, functools.partial(_answered, rpc))
+            for rpc in ("Heartbeat", "ListContainers")
         )
-        timed_workers += min(stats["nodes"], beats.total())
+        timed_workers += min(stats.nodes or 0, beats.total())
         share += sum(count * bucket_to_ms(bucket) for bucket, count in beats.items()) / 1e3 / seconds
         slowest = max(slowest, max(map(bucket_to_ms, beats + polls), default=0.0) / 1e3)
     return WorkerCalls(share, slowest) if timed_workers >= max(1, nodes) else None
@@ -189,14 +214,16 @@ def time_calls(before: Snapshot, after: Snapshot, nodes: int) -> WorkerCalls | N
 
 def describe_failed_calls(before: Snapshot, after: Snapshot) -> str:
     """Describe the worker calls that failed between two snapshots, or return "" if too few failed to matter."""
-    increase_of = functools.partial(_counter_increase, before, after)
-    for kind, call in CALLS.items():
-        counts = increase_of(kind)
+    increase_of = functools.partial(_increase, before, after)
+    for kind, call, counts in (
+        ("heartbeats", "heartbeat", increase_of(lambda stats: stats.heartbeats)),
+        ("polls", "container poll", increase_of(lambda stats: stats.polls)),
+    ):
         if counts["failed"] < MIN_FAILED_CALLS:
             continue
-        nodes = increase_of("missed_by", kind)
+        nodes = increase_of(functools.partial(_missed_by, kind))
         if not nodes:
-            errors = [text for text, _times in increase_of("errors").most_common(1)]
+            errors = [text for text, _times in increase_of(lambda stats: stats.errors).most_common(1)]
             return ": ".join([f"{counts['failed']} of {counts['sent']} {call}s failed", *errors])
         if len(nodes) > 1:
             return f"{counts['missed']} of {counts['sent']} {call}s, from {len(nodes)} nodes, missed their deadline"

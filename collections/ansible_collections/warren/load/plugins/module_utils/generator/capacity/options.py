@@ -34,7 +34,7 @@ class Options:
 
     run_id: str
     image: str
-    objectives: list[dict[str, t.Any]]
+    objectives: list[dict[str, object]]
     dimension: str = defaults.CAPACITY_DIMENSION
     budget: float = defaults.CAPACITY_BUDGET
     start: int | None = None
@@ -98,7 +98,7 @@ class Options:
         """The first load size that the capacity search tries."""
         return min(self.largest_size, self.start or FIRST_SIZES.get(self.dimension) or getattr(self, self.dimension))
 
-    def journaled(self) -> dict[str, t.Any]:
+    def journaled(self) -> dict[str, object]:
         """Return the options to record in the journal."""
         return {
             name: getattr(self, name) for name in ("run_id", "dimension", "budget", "services", "replicas", "image")

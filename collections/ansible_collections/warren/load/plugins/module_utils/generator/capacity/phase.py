@@ -13,6 +13,8 @@ import typing as t
 from pathlib import Path
 
 from ...api.errors import WarrenError
+from ...records.measurements.capacity import CapacityResult, NextStep, SignRow, SizeRow
+from ...records.record import NULL
 from ...records.run_names import owning_run, run_id_of_claim
 from ...stats.growth import MIN_SIZES
 from ...text.units import clock, truncate_list
@@ -29,7 +31,7 @@ from .answer import (
 )
 from .fleets import WorkerProcesses
 from .options import Options
-from .room import NextStep, next_step
+from .room import next_step
 from .search import (
     DOUBLE,
     GROWTH,
@@ -47,11 +49,10 @@ if t.TYPE_CHECKING:
     from ..engine.reporter import Reporter
 
 
-Data = dict[str, t.Any]
 READINGS_PER_WINDOW = 20  # number of times that memory and CPU use are sampled in each measurement window
 
 
-async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> CapacityResult:
     """Run the search and return the ``capacity`` module's measurements.
 
     The services of the last load size that was tried are left for the cleanup phase to remove, and so are the
@@ -90,22 +91,27 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
             await load.resize_fleets(0)
     if reporter.stopped():
         reporter.end_early()
-    record = {name: getattr(options, name) for name in ("dimension", "budget", "predict", "seconds")}
-    record |= {
-        "max_size": search.max_size,
-        "sizes": search.rows,
-        "ended": early_end_reason,
-        "memory_limit": trials.memory_limit,
-    }
-    record |= {"capped_by": options.capped_by, "replies": trials.replies}
-    answer = add_conclusions(record | {"duration": time.monotonic() - started})
-    reporter.progress(1, 1, "", answer["summary"], now=True)
+    record = CapacityResult(
+        dimension=options.dimension,
+        budget=options.budget,
+        predict=options.predict,
+        seconds=options.seconds,
+        max_size=search.max_size,
+        sizes=search.rows,
+        ended=early_end_reason,
+        memory_limit=trials.memory_limit,
+        capped_by=options.capped_by,
+        replies=trials.replies or NULL,
+        duration=time.monotonic() - started,
+    )
+    answer = add_conclusions(record)
+    reporter.progress(1, 1, "", answer.summary, now=True)
     return answer
 
 
 class _Search:
     def __init__(self, options: Options, load: SizedLoad, trials: TrialRunner, reporter: Reporter) -> None:
-        self.rows: list[Data] = []
+        self.rows: list[SizeRow] = []
         self._options = options
         self._load = load
         self._trials = trials
@@ -121,31 +127,31 @@ class _Search:
         out_of_budget = f"the time budget of {clock(options.budget)} ran out"
         while size is not None:
             held_row, _failed = bracketing_rows(self.rows)
-            if held_row and self.rows[-1]["failures"]:
-                if (row := await self._try_size(held_row["size"], recovery=True)) is None:
+            if held_row and self.rows[-1].failures:
+                if (row := await self._try_size(held_row.size, recovery=True)) is None:
                     return self._reporter.stopped() or out_of_budget
-                if row["failures"]:
-                    size_text = format_load_size(held_row["size"], options.dimension)
-                    evidence = rank_failures(row)[0]["evidence"]
+                if row.failures:
+                    size_text = format_load_size(held_row.size, options.dimension)
+                    evidence = rank_failures(row)[0].evidence
                     return f"after the failure it went back to {size_text}, which no longer held. This time, {evidence}"
             if (row := await self._try_size(size, recovery=False)) is None:
                 return self._reporter.stopped() or out_of_budget
-            if any(failure["cause"] == "crash" for failure in row["failures"]):
-                return rank_failures(row)[0]["evidence"]
+            if any(failure.cause == "crash" for failure in row.failures):
+                return rank_failures(row)[0].evidence
             held_row, failed_row = bracketing_rows(self.rows)
-            if not held_row and len(self.rows) > 1 and rank_failures(row)[0]["of"] != WARREN:
+            if not held_row and len(self.rows) > 1 and rank_failures(row)[0].of != WARREN:
                 return "halving the load did not help"
             size = next_size(
-                held_row["size"] if held_row else 0,
-                failed_row["size"] if failed_row else None,
+                held_row.size if held_row else 0,
+                failed_row.size if failed_row else None,
                 self._min_size,
                 self.max_size,
                 self._objective_sizes(),
-                factor=row["next_step"]["factor"] or GROWTH,
+                factor=row.next_step.factor or GROWTH,
             )
         return ""
 
-    async def _try_size(self, size: int, *, recovery: bool) -> Data | None:
+    async def _try_size(self, size: int, *, recovery: bool) -> SizeRow | None:
         """Test one size and return its result row, or None if time ran out or the phase was stopped."""
         options, began = self._options, time.monotonic()
         if self._deadline - began < options.seconds or self._reporter.stopped():
@@ -157,11 +163,22 @@ class _Search:
         measured = await self._trials.run(shape, part, recovery=recovery)
         if part.stopped():
             return None
-        row = {"size": size, "recovery": recovery, **counts, **measured, "duration": time.monotonic() - began}
+        row = SizeRow(
+            size=size,
+            recovery=recovery,
+            services=shape.services,
+            containers=counts["containers"],
+            nodes=shape.nodes,
+            per_node=counts["per_node"],
+            started=measured.started,
+            ended=measured.ended,
+            failures=measured.failures,
+        )
+        row.update(measured)
         self.rows.append(row)
-        row["rate"], row["next_step"] = shape.rate, self._next_step(size)
-        row["signs"] = [
-            {"name": sign.name, "used": sign.used and round(sign.used, 3), "allowed": sign.allowed}
+        row.duration, row.rate, row.next_step = time.monotonic() - began, shape.rate, self._next_step(size)
+        row.signs = [
+            SignRow(name=sign.name, used=sign.used and round(sign.used, 3), allowed=sign.allowed)
             for sign in self._trials.signs
         ]
         self._reporter.event("size", **row)
@@ -169,12 +186,12 @@ class _Search:
 
     def _next_step(self, size: int) -> NextStep:
         """Return how far the search may grow from ``size``, which it has just tried."""
-        if any(row["failures"] for row in self.rows):
+        if any(row.failures for row in self.rows):
             return NextStep(factor=None, limited_by="failure")
         if size >= self.max_size:
             return NextStep(factor=None, limited_by="max-size")
         step = next_step(self._trials.signs)
-        if step["factor"] == DOUBLE and len(self.rows) + sizes_after_doubling(size, self.max_size) < MIN_SIZES:
+        if step.factor == DOUBLE and len(self.rows) + sizes_after_doubling(size, self.max_size) < MIN_SIZES:
             return NextStep(factor=GROWTH, limited_by="growth-curves")
         return step
 
@@ -195,7 +212,7 @@ class _Search:
 
     def _label(self, size: int, recovery: bool, counts: dict[str, int]) -> str:
         held_row, failed_row = bracketing_rows(self.rows)
-        bounds = [f"{word} {row['size']}" for word, row in (("holds", held_row), ("fails at", failed_row)) if row]
+        bounds = [f"{word} {row.size}" for word, row in (("holds", held_row), ("fails at", failed_row)) if row]
         text = f"{'back at ' if recovery else ''}{format_load_size(size, self._options.dimension)}"
         text += format_spread(self._options.dimension, counts["nodes"], counts["per_node"], counts["containers"])
         return f"{text} ({', '.join(bounds)}): " if bounds else f"{text}: "

@@ -13,6 +13,7 @@ from __future__ import annotations
 import typing as t
 
 from ...api.timers import HEARTBEAT
+from ...records.measurements.capacity import NextStep
 from .search import DOUBLE, GROWTH, PRECISION
 
 if t.TYPE_CHECKING:
@@ -44,13 +45,6 @@ class Sign(t.NamedTuple):
 
 
 MEASURED_AGAIN = Sign("measured-again", 1.0)  # the size held only at the second attempt
-
-
-class NextStep(t.TypedDict):
-    """The factor by which the size may grow, if it still grows, and what kept that factor below 2."""
-
-    factor: float | None
-    limited_by: str | None
 
 
 def objective_sign(name: str, value: float, limit: float, *, idle: float = 0.0, linear: bool = False) -> Sign:

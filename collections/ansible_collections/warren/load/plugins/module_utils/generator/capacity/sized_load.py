@@ -9,14 +9,17 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ...records.measurements.capacity import SizeFailure
+from ...records.measurements.services import CreateResult
 from ...records.run_names import owning_run, run_id_of_node
+from ...records.shapes import load
 from ...text.units import pluralize
 from ..phases import create
 from ..polling.observing import Observer
 from ..removal import added_nodes
 from ..removal.purge import Cleanup, suppress_container_reports
 from ..workload import GLOBAL, Kind, workload
-from .answer import SizeFailure, failed_creates
+from .answer import failed_creates
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable
@@ -169,9 +172,9 @@ class SizedLoad:
             first=first_number,
             kinds=options.kinds,
         )
-        result = await create.run(self._cluster, create_options, reporter)
-        failed = result["failed"] + result["ambiguous"]
-        return failed_creates(failed, count, result["causes"]) if failed else None
+        result = load(CreateResult, await create.run(self._cluster, create_options, reporter))
+        failed = (result.failed or 0) + (result.ambiguous or 0)
+        return failed_creates(failed, count, result.causes) if failed else None
 
     def _new_cleanup(self, reporter: Reporter) -> Cleanup:
         """Return a Cleanup that deletes the probe services and any services that are no longer part of the load."""

@@ -13,7 +13,12 @@ from ...api.errors import WarrenError, is_transient, other_than_timeouts
 from ...api.timers import HEARTBEAT, NODE_DOWN_WITHIN, SCHEDULER_TICK
 from ...judge.judging import judge
 from ...judge.limits import limit_text
+from ...judge.model import Judgement
 from ...node.inspection.host import usable_cpus
+from ...records.audit import StepAudit
+from ...records.measurement import require
+from ...records.measurements.calls import LatencyResult
+from ...records.measurements.capacity import SizeFailure, Trial
 from ...records.measurements.checks import Replies
 from ...stats.starvation import is_starved
 from ...text.units import all_of, convert, pluralize, quantity
@@ -24,21 +29,21 @@ from ..phases.throughput import BUSY, MAX_OPEN_LOOP_CALLS
 from ..polling.observing import Observer, ready_workers
 from ..polling.record_watch import Changes, watch_records
 from ..timing.probe_results import default_count
-from .answer import CPU, GENERATOR, HOLLOW, WARREN, SizeFailure, failed_creates, rank_failures
+from .answer import CPU, GENERATOR, HOLLOW, WARREN, failed_creates, rank_failures
 from .census import Census, take_census
 from .fleets import describe_failed_calls, failed_calls, time_calls
 from .options import SCENARIO
 from .room import MEASURED_AGAIN, Sign, cpu_sign, objective_sign, worker_signs
 
 if t.TYPE_CHECKING:
+    from collections.abc import Mapping
+
     from ...api.cluster import Cluster
     from ..engine.reporter import Reporter
     from .fleets import Snapshot, WorkerProcesses
     from .options import Options
     from .sized_load import LoadSize, SizedLoad
     from .vitals import ResourceMonitor, ResourceUsage
-
-Data = dict[str, t.Any]
 
 # A load size fails if the cluster makes no progress for STALL_TIMEOUT seconds (less on a fast simulator).
 # The shorter FAILING_STALL_TIMEOUT applies while the workers' calls to the managers are failing.
@@ -53,11 +58,6 @@ CAUSE_BY_MEASUREMENT = {"resources": "memory", "await": "scheduler", "latency": 
 OVERLOAD_CAUSES = ("unreachable", "heartbeats", "nodes")
 # Warren may keep replacing containers for this many seconds after the workers were overloaded.
 OVERLOAD_SETTLE_TIME = 2 * NODE_DOWN_WITHIN
-FIGURES = {
-    "latency_p50": ("response_time", "p50"),
-    "latency_p99": ("response_time", "p99"),
-    "scheduler_time": ("probes", "scheduling_latency", "p99"),
-}
 
 
 class TrialRunner:
@@ -86,7 +86,7 @@ class TrialRunner:
         self._observer = Observer(cluster)
         self._rows = [row for row in options.objective_rows() if any(map(row.reads, CAUSE_BY_MEASUREMENT))]
 
-    async def run(self, shape: LoadSize, reporter: Reporter, *, recovery: bool) -> Data:
+    async def run(self, shape: LoadSize, reporter: Reporter, *, recovery: bool) -> Trial:
         """Test one load size, and return its measurements and ``failures``.
 
         The caller must discard the result if ``reporter`` was stopped during the test. Raises LeftoversError.
@@ -96,23 +96,19 @@ class TrialRunner:
         if removes_nodes:
             reporter.event(EXCUSED, since=since, until=None, services=None)
         row = await self._apply_and_measure(shape, reporter, recovery)
-        if (
-            removes_nodes
-            or reporter.stopped()
-            or any(failure["cause"] in OVERLOAD_CAUSES for failure in row["failures"])
-        ):
+        if removes_nodes or reporter.stopped() or any(failure.cause in OVERLOAD_CAUSES for failure in row.failures):
             self._disturbed_at = time.time()
             reporter.event(EXCUSED, since=since, until=None, services=None)
         elif (
             self._disturbed_at
-            and not row["failures"]
+            and not row.failures
             and time.time() > self._disturbed_at + self._wall_seconds(OVERLOAD_SETTLE_TIME)
         ):
             self._disturbed_at = None
             reporter.event(EXCUSED, since=since, until=time.time(), services=None)
         return row
 
-    async def _apply_and_measure(self, shape: LoadSize, reporter: Reporter, recovery: bool) -> Data:
+    async def _apply_and_measure(self, shape: LoadSize, reporter: Reporter, recovery: bool) -> Trial:
         began = time.time()
         self.signs, self._failed_before_size = [], failed_calls(self._fleets.snapshot())
         try:
@@ -125,7 +121,7 @@ class TrialRunner:
             if failures or reporter.stopped():
                 return self._row(began, time.time(), failures)
             row, certain = await self._measure(shape, reporter, reporter.step)
-            if row["failures"] and (recovery or not certain) and not reporter.stopped():
+            if row.failures and (recovery or not certain) and not reporter.stopped():
                 row, certain = await self._measure(shape, reporter, f"{reporter.step}-again")
                 self.signs.append(MEASURED_AGAIN)
         except WarrenError as error:
@@ -133,12 +129,22 @@ class TrialRunner:
             return self._row(began, time.time(), [_failure(cause, f"the API failed: {error}")])
         return row
 
-    def _row(self, started: float, ended: float, failures: list[SizeFailure]) -> Data:
+    def _row(self, started: float, ended: float, failures: list[SizeFailure]) -> Trial:
         if exited := self._vitals.exited_managers():
             failures = [_failure("crash", f"{all_of(exited)} exited"), *failures]
         usage = self._vitals.manager_usage(started, ended)
-        figures = {name: usage and round(getattr(usage, name), 2) for name in ("memory", "cpu", "cpu_wait")}
-        return {"started": started, "ended": ended, "failures": failures, **dict.fromkeys(FIGURES), **figures}
+        memory, cpu, cpu_wait = (round(figure, 2) for figure in usage) if usage else (None, None, None)
+        return Trial(
+            started=started,
+            ended=ended,
+            failures=failures,
+            latency_p50=None,
+            latency_p99=None,
+            scheduler_time=None,
+            memory=memory,
+            cpu=cpu,
+            cpu_wait=cpu_wait,
+        )
 
     async def _poll(self, shape: LoadSize) -> Census:
         ready = ready_workers(await self._observer.nodes())
@@ -194,11 +200,11 @@ class TrialRunner:
         if hollow_problem := self._fleets.health_problem(before, after):
             return [
                 _failure("heartbeats", hollow_problem, HOLLOW),
-                *(_failure(failure["cause"], failure["evidence"], HOLLOW) for failure in failures),
+                *(_failure(failure.cause, failure.evidence, HOLLOW) for failure in failures),
             ]
         return failures
 
-    async def _measure(self, shape: LoadSize, reporter: Reporter, step: str) -> tuple[Data, bool]:
+    async def _measure(self, shape: LoadSize, reporter: Reporter, step: str) -> tuple[Trial, bool]:
         """Measure API latency at one size. Return ``(row, certain)``; ``certain`` means that Warren clearly failed."""
         options = self._options
         seconds = min(options.seconds, MAX_OPEN_LOOP_CALLS / shape.rate)
@@ -219,33 +225,36 @@ class TrialRunner:
         part = reporter.part(step)
         async with self._vitals.sampling(), watch_records(self._cluster, options.run_id, part):
             timings = await latency.run(self._cluster, latency_options, part)
-        self.replies = merge_summaries(self.replies, timings["replies"])
+        self.replies = merge_summaries(self.replies, timings.replies)
         census, after = await self._poll(shape), self._fleets.snapshot()
         worker_failures = self._worker_failures(census, before, after, " after the timed calls")
-        row = self._row(timings["started"], timings["ended"], worker_failures)
-        row |= {name: _value_at(timings, path) for name, path in FIGURES.items()}
+        row = self._row(require(timings.started), require(timings.ended), worker_failures)
+        row.latency_p50, row.latency_p99 = timings.response_time.p50.value, timings.response_time.p99.value
+        row.scheduler_time = timings.probes.scheduling_latency.p99.value
         any_failed = failed_calls(after) > self._failed_before_size
         self.signs = [
-            cpu_sign(row["cpu"], usable_cpus() or 1),
+            cpu_sign(row.cpu, usable_cpus() or 1),
             *worker_signs(time_calls(before, after, shape.nodes), options.clock_factor, any_failed=any_failed),
-            *([Sign("probes", None)] if row["scheduler_time"] is None else []),
+            *([Sign("probes", None)] if row.scheduler_time is None else []),
         ]
-        objective_failures, certain = self._check_objectives(timings, part.audit, row["memory"])
-        row["failures"] += objective_failures
+        objective_failures, certain = self._check_objectives(timings, part.audit, row)
+        row.failures = [*row.failures, *objective_failures]
         certain = certain and not worker_failures
-        return row, certain and all(failure["of"] == WARREN for failure in rank_failures(row)[:1])
+        return row, certain and all(failure.of == WARREN for failure in rank_failures(row)[:1])
 
-    def _check_objectives(self, timings: Data, audit: Data, memory: float | None) -> tuple[list[SizeFailure], bool]:
+    def _check_objectives(
+        self, timings: LatencyResult, audit: StepAudit, trial: Trial
+    ) -> tuple[list[SizeFailure], bool]:
         """Check the objectives and add their signs. Return (failures, whether any failure is statistically certain)."""
-        options, probes = self._options, timings["probes"]
+        options, probes = self._options, timings.probes
         measured = {
             "latency": timings,
-            "await": {"scheduling_latency": probes["scheduling_latency"]},
-            "resources": {"manager_rss_max": {"value": memory, "unit": "MB"}},
+            "await": {"scheduling_latency": probes.scheduling_latency},
+            "resources": {"manager_rss_max": {"value": trial.memory, "unit": "MB"}},
         }
-        generator = self._vitals.generator_usage(timings["started"], timings["ended"])
+        generator = self._vitals.generator_usage(trial.started, trial.ended)
         # Keep the first period that was measured, because a scheduler that falls behind seems to have a longer one.
-        self._scheduler_period = self._scheduler_period or probes["scheduler_period"]["value"]
+        self._scheduler_period = self._scheduler_period or probes.scheduler_period.value
         period = self._scheduler_period or SCHEDULER_TICK / options.clock_factor
         failures = _reply_failures(timings)
         certain = bool(failures)
@@ -266,10 +275,10 @@ class TrialRunner:
                     )
                     self.signs.append(sign)
                 if judgement["failing"] or judgement["verdict"] == "invalid":
-                    failures.append(_objective_failure(cause, dict(judgement), generator, timings["errors"]))
+                    failures.append(_objective_failure(cause, judgement, generator, timings.errors))
                     certain |= judgement["verdict"] == "fail"
-        if probes["failed"]:
-            failures.append(failed_creates(probes["failed"], probes["sent"], probes["errors"]))
+        if probes.failed:
+            failures.append(failed_creates(probes.failed, probes.sent or 0, probes.errors))
         return failures, certain
 
 
@@ -277,27 +286,27 @@ def _failure(cause: str, evidence: str, culprit: str = WARREN) -> SizeFailure:
     return SizeFailure(cause=cause, of=culprit, evidence=evidence)
 
 
-def _reply_failures(timings: Data) -> list[SizeFailure]:
+def _reply_failures(timings: LatencyResult) -> list[SizeFailure]:
     """Return the failures for incorrect replies and rejected calls.
 
     Timeouts are excluded, because a busy host can cause them.
     """
-    failures, replies = [], timings["replies"]
-    if replies["wrong"]:
-        text = f"{replies['wrong']} of {replies['checked']} replies were wrong: {replies['examples'][0]}"
+    failures, replies = [], timings.replies
+    if replies.wrong:
+        text = f"{replies.wrong} of {replies.checked} replies were wrong: {replies.examples[0]}"
         failures.append(_failure("replies", text))
     if refusals := other_than_timeouts(timings):
-        text = f"{sum(refusals.values())} of {timings['calls']} calls failed: {next(iter(refusals))}"
+        text = f"{sum(refusals.values())} of {timings.calls} calls failed: {next(iter(refusals))}"
         failures.append(_failure("refusals", text))
     return failures
 
 
 def _objective_failure(
-    cause: str, judgement: Data, generator: ResourceUsage | None, errors: dict[str, int]
+    cause: str, judgement: Judgement, generator: ResourceUsage | None, errors: Mapping[str, int]
 ) -> SizeFailure:
     """Build the SizeFailure for a failed objective, blaming the load generator if it may have caused the failure."""
-    value = ("at least " if judgement["at_least"] else "") + quantity(judgement["value"], judgement["unit"])
-    limit = limit_text(judgement["limit"], judgement["unit"], judgement["direction"], inclusive=judgement["inclusive"])
+    value = ("at least " if judgement["at_least"] else "") + quantity(require(judgement["value"]), judgement["unit"])
+    limit = limit_text(require(judgement["limit"]), judgement["unit"], judgement["direction"], inclusive=judgement["inclusive"])
     text = f"{judgement['label']} was {value} (limit {limit})"
     saturated = generator is not None and generator.cpu + generator.cpu_wait >= BUSY
     if judgement["verdict"] != "invalid" and not (cause == "calls" and saturated):
@@ -312,9 +321,3 @@ def _objective_failure(
     if generator is not None and saturated:
         return _failure(cause, f"{text}, while the generator used {generator.cpu:.0f} % of a core", GENERATOR)
     return _failure(cause, f"{text}, but the generator's own delay may be the cause", GENERATOR)
-
-
-def _value_at(tree: t.Any, path: tuple[str, ...]) -> float | None:
-    for key in path:
-        tree = tree[key]
-    return t.cast("float | None", tree["value"])

@@ -10,9 +10,9 @@ import itertools
 import math
 import typing as t
 
-if t.TYPE_CHECKING:
-    from collections.abc import Mapping
+from ...records.measurements.calls import ReplyTimeline
 
+if t.TYPE_CHECKING:
     from .recording import Recording
 
 # The maximum number of reply timestamps to keep in a timeline.
@@ -21,15 +21,8 @@ if t.TYPE_CHECKING:
 MARKS = 300
 
 
-def answers(recording: Recording) -> dict[str, t.Any] | None:
-    """Return a compact timeline of when replies arrived, or None if no calls were sent.
-
-    The timeline is a dict with these keys:
-        start, end: The Unix times at which sending began and ended.
-        count: The number of replies that arrived in that period.
-        gaps: The milliseconds between sampled replies (every nth reply). This is a space-separated string, because
-            Ansible handles a string much faster than a list of numbers.
-    """
+def answers(recording: Recording) -> ReplyTimeline | None:
+    """Return a compact timeline of when replies arrived, or None if no calls were sent."""
     seconds = max(recording.sent, default=0.0)
     if seconds <= 0:
         return None
@@ -37,7 +30,7 @@ def answers(recording: Recording) -> dict[str, t.Any] | None:
     ranks = _evenly_spaced_ranks(len(reply_times), min(MARKS, len(reply_times)))
     marks_ms = [0, *(round(1e3 * reply_times[rank - 1]) for rank in ranks)]
     gaps = " ".join(str(later_ms - earlier_ms) for earlier_ms, later_ms in itertools.pairwise(marks_ms))
-    return {"start": recording.origin, "end": recording.origin + seconds, "count": len(reply_times), "gaps": gaps}
+    return ReplyTimeline(start=recording.origin, end=recording.origin + seconds, count=len(reply_times), gaps=gaps)
 
 
 def _evenly_spaced_ranks(count: int, sample_size: int) -> list[int]:
@@ -46,13 +39,13 @@ def _evenly_spaced_ranks(count: int, sample_size: int) -> list[int]:
 
 
 class Answers:
-    """A reply timeline, parsed from the result of answers(). Raises KeyError, TypeError or ValueError if corrupt."""
+    """A reply timeline, parsed from the result of answers(). Raises ValueError if its gaps are corrupt."""
 
-    def __init__(self, recorded: Mapping[str, t.Any]) -> None:
-        self.start, self.end = float(recorded["start"]), float(recorded["end"])
-        gaps = [int(word) for word in str(recorded["gaps"]).split()]
+    def __init__(self, recorded: ReplyTimeline) -> None:
+        self.start, self.end = recorded.start, recorded.end
+        gaps = [int(word) for word in recorded.gaps.split()]
         self._moments = [self.start + offset_ms / 1e3 for offset_ms in itertools.accumulate(gaps, initial=0)]
-        self._totals = [0, *_evenly_spaced_ranks(int(recorded["count"]), len(gaps))]
+        self._totals = [0, *_evenly_spaced_ranks(recorded.count, len(gaps))]
 
     def between(self, first: float, last: float) -> float:
         """Estimate the number of calls answered between two Unix times."""

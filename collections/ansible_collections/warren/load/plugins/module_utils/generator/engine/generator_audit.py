@@ -19,6 +19,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from ...records.audit import GeneratorAudit
 from ...stats.quantiles import quantile
 
 if t.TYPE_CHECKING:
@@ -189,7 +190,7 @@ class Audit:
 
     def report(
         self, send_lag_ms: Sequence[float], shares_host_with: Iterable[str] = (), shortfall: str = ""
-    ) -> dict[str, t.Any]:
+    ) -> GeneratorAudit:
         """Return the generator's send lag and CPU metrics, and whether its measurements are reliable.
 
         If they are not reliable, the report gives the reasons. ``send_lag_ms`` holds the lag of every scheduled
@@ -204,29 +205,29 @@ class Audit:
         pressure_us = _difference(after.pressure_us, before.pressure_us)
         stolen = _difference(after.steal_ticks, before.steal_ticks)
         ticks = _difference(after.all_ticks, before.all_ticks)
-        result: dict[str, t.Any] = {
-            "send_lag_p99_ms": _round(quantile(sorted(send_lag_ms), 0.99)) if send_lag_ms else None,
-            "run_delay_ms_per_s": None if delay is None else _round(delay / 1e6 / seconds),
-            "cpu_pressure_percent": None if pressure_us is None else _round(min(100.0, pressure_us / 1e4 / seconds)),
-            "cpu_pressure_avg10": pressure(self._proc).get("avg10"),
-            "steal": None if stolen is None or not ticks else _round(100.0 * stolen / ticks),
-            "gc_pause_max_ms": _round(self.gc_pause_max * 1e3),
-            "loop_stall_max_ms": _round(self.stall_max * 1e3),
-            "shares_host_with": sorted(shares_host_with),
-        }
-        result["unavailable"] = [
+        result = GeneratorAudit(
+            send_lag_p99_ms=_round(quantile(sorted(send_lag_ms), 0.99)) if send_lag_ms else None,
+            run_delay_ms_per_s=None if delay is None else _round(delay / 1e6 / seconds),
+            cpu_pressure_percent=None if pressure_us is None else _round(min(100.0, pressure_us / 1e4 / seconds)),
+            cpu_pressure_avg10=pressure(self._proc).get("avg10"),
+            steal=None if stolen is None or not ticks else _round(100.0 * stolen / ticks),
+            gc_pause_max_ms=_round(self.gc_pause_max * 1e3),
+            loop_stall_max_ms=_round(self.stall_max * 1e3),
+            shares_host_with=sorted(shares_host_with),
+        )
+        result.unavailable = [
             f"{description} is not known: this host has no {source}"
-            for key, description, source in (
-                ("run_delay_ms_per_s", "how long the generator waited for a CPU", "/proc/self/task/*/schedstat"),
-                ("cpu_pressure_percent", "CPU pressure", "/proc/pressure/cpu"),
-                ("steal", "stolen CPU time", "/proc/stat"),
+            for counter, description, source in (
+                (result.run_delay_ms_per_s, "how long the generator waited for a CPU", "/proc/self/task/*/schedstat"),
+                (result.cpu_pressure_percent, "CPU pressure", "/proc/pressure/cpu"),
+                (result.steal, "stolen CPU time", "/proc/stat"),
             )
-            if result[key] is None
+            if counter is None
         ]
-        result |= {"offered": not shortfall, "shortfall": shortfall}
+        result.offered, result.shortfall = not shortfall, shortfall
         exceeded = _exceeded_limits(result)
-        result["valid"] = not exceeded
-        result["reasons"] = [*exceeded, *_explanations(result)] if exceeded else []
+        result.valid = not exceeded
+        result.reasons = [*exceeded, *_explanations(result)] if exceeded else []
         return result
 
 
@@ -234,31 +235,31 @@ def _round(value: float) -> float:
     return round(value, 3)
 
 
-def _exceeded_limits(audit: dict[str, t.Any]) -> list[str]:
+def _exceeded_limits(audit: GeneratorAudit) -> list[str]:
     """Return a message for each limit that the generator exceeded."""
     reasons = []
-    if (lag := audit["send_lag_p99_ms"]) is not None and lag > SEND_LAG_LIMIT_MS:
+    if (lag := audit.send_lag_p99_ms) is not None and lag > SEND_LAG_LIMIT_MS:
         lag_text = f"1 % of the calls were sent more than {lag:.1f} ms late"
         reasons.append(f"{lag_text} (limit {SEND_LAG_LIMIT_MS:g} ms)")
-    if (delay := audit["run_delay_ms_per_s"]) is not None and delay > RUN_DELAY_LIMIT:
+    if (delay := audit.run_delay_ms_per_s) is not None and delay > RUN_DELAY_LIMIT:
         reasons.append(f"it waited {delay:.0f} ms of each second for a CPU (limit {RUN_DELAY_LIMIT:g} ms)")
-    if (cpu_pressure := audit["cpu_pressure_percent"]) is not None and cpu_pressure > PRESSURE_LIMIT:
+    if (cpu_pressure := audit.cpu_pressure_percent) is not None and cpu_pressure > PRESSURE_LIMIT:
         pressure_text = f"some process on its host was waiting for a CPU {cpu_pressure:.0f} % of the time"
         reasons.append(f"{pressure_text} (limit {PRESSURE_LIMIT:g} %)")
     return reasons
 
 
-def _explanations(audit: dict[str, t.Any]) -> list[str]:
+def _explanations(audit: GeneratorAudit) -> list[str]:
     """Return messages about other conditions on the host that may explain why a limit was exceeded."""
     reasons = []
-    if (delay := audit["run_delay_ms_per_s"]) is not None and RUN_DELAY_HIGH < delay <= RUN_DELAY_LIMIT:
+    if (delay := audit.run_delay_ms_per_s) is not None and RUN_DELAY_HIGH < delay <= RUN_DELAY_LIMIT:
         reasons.append(f"it waited {delay:.0f} ms of each second for a CPU")
-    if (cpu_pressure := audit["cpu_pressure_percent"]) is not None and PRESSURE_HIGH < cpu_pressure <= PRESSURE_LIMIT:
+    if (cpu_pressure := audit.cpu_pressure_percent) is not None and PRESSURE_HIGH < cpu_pressure <= PRESSURE_LIMIT:
         reasons.append(f"some process on its host was waiting for a CPU {cpu_pressure:.0f} % of the time")
-    if (stolen := audit["steal"]) is not None and stolen > STEAL_HIGH:
+    if (stolen := audit.steal) is not None and stolen > STEAL_HIGH:
         reasons.append(f"the hypervisor took {stolen:.1f} % of the CPU time")
-    if (pause := audit["gc_pause_max_ms"]) > SEND_LAG_LIMIT_MS:
+    if (pause := audit.gc_pause_max_ms or 0.0) > SEND_LAG_LIMIT_MS:
         reasons.append(f"Python's garbage collector paused it for {pause:.0f} ms")
-    if audit["shares_host_with"]:
-        reasons.append(f"it shares its host with {', '.join(audit['shares_host_with'])}")
+    if audit.shares_host_with:
+        reasons.append(f"it shares its host with {', '.join(audit.shares_host_with)}")
     return reasons

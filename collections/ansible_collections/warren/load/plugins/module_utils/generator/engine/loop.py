@@ -78,7 +78,7 @@ def frozen_gc() -> Iterator[None]:
         gc.unfreeze()
 
 
-def run(main: Callable[[Stop], Coroutine[t.Any, t.Any, T]]) -> T:
+def run(main: Callable[[Stop], Coroutine[object, object, T]]) -> T:
     """Run ``main(stop)`` to completion. SIGTERM and SIGINT set ``stop``; ``main`` must then return by itself."""
 
     async def guarded() -> T:

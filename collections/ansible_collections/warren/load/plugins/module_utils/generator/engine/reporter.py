@@ -14,7 +14,9 @@ import typing as t
 from collections import Counter
 from pathlib import Path
 
+from ...records.audit import StepAudit
 from ...records.journal import FAULT_STAYS, Journal
+from ...records.step import StepRecord
 from . import samples
 from .loop import Stop
 from .status import Lease, Status
@@ -45,7 +47,7 @@ class Reporter:
     Progress goes to ``work_dir``. Samples and the journal go to ``run_dir``, which concurrent steps share, so sample
     file names start with ``step``. After ``deadline`` seconds, if given, the phase stops with partial results.
 
-    A phase adds to its result through these attributes: ``audit`` (the generator's health report), ``problems``
+    A phase adds to its result through these attributes: ``audit`` (the health of the test bed), ``problems``
     (messages), ``ended_early`` (why the phase or its data is incomplete), ``retries`` (counts by error message) and
     ``returned`` (extra module return values).
     """
@@ -66,10 +68,9 @@ class Reporter:
         self.phase = phase
         self.problems: list[str] = []
         self.retries: Counter[str] = Counter()
-        self.audit: dict[str, t.Any] = {}
-        self.returned: dict[str, t.Any] = {}
+        self.audit = StepAudit()
+        self.returned = StepRecord()
         self.ended_early: str | None = None
-        self.test_bed: dict[str, str] = {}  # how the test bed broke, if it did; see measure/bed_failures.py
         self.limits: dict[str, float] = {}  # each objective's limit; exceeding one triggers profiling of the managers
         self._requested_at: dict[str, float] = {}  # time of the latest profiling request, by objective group
         self._stop = stop or Stop()
@@ -96,7 +97,7 @@ class Reporter:
         Its progress text starts with ``label``. No percentage is shown, because it would not reflect the whole phase.
         """
         part = copy.copy(self)
-        part.step, part.problems, part.audit, part.returned = step, [], {}, {}
+        part.step, part.problems, part.audit, part.returned = step, [], StepAudit(), StepRecord()
         part._label = (self._label or "") + label
         part._part_deadline = min(self._part_deadline, time.monotonic() + seconds)
         return part
@@ -149,7 +150,7 @@ class Reporter:
         self._status.report_down(nodes)
 
     @contextlib.contextmanager
-    def asking(self, request: dict[str, t.Any]) -> Iterator[None]:
+    def asking(self, request: dict[str, object]) -> Iterator[None]:
         """Attach ``request`` to every progress update for the controller, for the duration of the ``with`` block."""
         self._status.asks = request
         try:
@@ -187,7 +188,7 @@ class Reporter:
             if table.error:
                 self._record_write_error(table.error)
 
-    def samples(self, columns: Sequence[str], rows: Iterable[Sequence[t.Any]], part: str = "") -> None:
+    def samples(self, columns: Sequence[str], rows: Iterable[Sequence[object]], part: str = "") -> None:
         """Write a complete set of sample rows at once to ``<step>[-<part>]-samples.csv.gz``."""
         with self.table(columns, part) as table:
             table.append(samples.lines(rows))

@@ -88,12 +88,12 @@ class SampleTable:
             self._file = None
 
 
-def lines(rows: Iterable[Sequence[t.Any]]) -> str:
+def lines(rows: Iterable[Sequence[object]]) -> str:
     """Format rows as CSV. Floats get six decimals (microseconds), and text is escaped against spreadsheet formulas."""
     return "".join(",".join(map(_format_value, row)) + "\n" for row in rows)
 
 
-def _format_value(value: t.Any) -> str:
+def _format_value(value: object) -> str:
     if isinstance(value, float):
         return f"{value:.6f}"
     return "" if value is None else _cell(str(value))

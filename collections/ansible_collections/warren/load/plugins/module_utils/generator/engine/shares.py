@@ -21,13 +21,15 @@ import typing as t
 import zlib
 
 from ...api.errors import ErrorText, facts_of
+from ...records.audit import GeneratorAudit
+from ...records.shapes import load
 from ...text import untrusted
 from .generator_audit import Stalls
 from .recording import Recording
 from .reply_store import StoredReply
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Mapping, Sequence
 
 READY, SENT = "ready", "sent"  # synchronisation points: before and after a generator sends its calls
 # The controller writes the common start time to the START file, and which generators succeeded to the OUTCOME file.
@@ -36,15 +38,6 @@ MAX_PART_BYTES = 512 * untrusted.MEGABYTE  # maximum uncompressed size of one ge
 _UNREADABLE = (EOFError, OSError, RecursionError, zlib.error)
 _DAMAGED = (*_UNREADABLE, ArithmeticError, AttributeError, LookupError, TypeError, ValueError)
 _COLUMNS = ("index", "intended", "ready", "sent", "done", "outcome")
-_FIGURES = (
-    "send_lag_p99_ms",
-    "run_delay_ms_per_s",
-    "cpu_pressure_percent",
-    "cpu_pressure_avg10",
-    "steal",
-    "gc_pause_max_ms",
-    "loop_stall_max_ms",
-)
 
 
 def results_file_name(index: int) -> str:
@@ -66,7 +59,7 @@ class GeneratorResults:
 
     recording: Recording
     stalls: Stalls
-    audit: dict[str, t.Any]
+    audit: GeneratorAudit
     problems: list[str] = dataclasses.field(default_factory=list)
 
 
@@ -134,8 +127,9 @@ def _parse_part(document: Mapping[str, t.Any], numbers: range) -> GeneratorResul
     stalls = Stalls()
     for begin, end in document["stalls"]:
         stalls.add(begin, end)
-    audit = untrusted.clean(document["audit"])
-    merge_audits({"": audit})  # called only to validate the audit: raises an exception if a field is missing
+    audit = load(GeneratorAudit, untrusted.clean(document["audit"]))
+    if audit.valid is None:
+        raise ValueError("the audit is missing")
     return GeneratorResults(recording, stalls, audit, [untrusted.sanitise_line(text) for text in document["problems"]])
 
 
@@ -187,26 +181,31 @@ class MergedRecording(Recording):
         return [waited for _due, waited in sorted(waits)]
 
 
-def merge_audits(audits: Mapping[str, Mapping[str, t.Any]], lost: Sequence[str] = ()) -> dict[str, t.Any]:
+def merge_audits(audits: Mapping[str, GeneratorAudit], lost: Sequence[str] = ()) -> GeneratorAudit:
     """Merge the health checks (audits) of several generators into one.
 
     Each metric takes its worst value, and each message is prefixed with its generator's name. ``lost`` holds the
     error messages about generators whose results are missing.
     """
 
-    def prefixed_messages(key: str) -> list[str]:
-        return [f"{name}: {text}" for name, audit in audits.items() for text in audit[key]]
+    parts = audits.values()
+    shortfalls = [*lost, *(f"{name}: {audit.shortfall}" for name, audit in audits.items() if audit.shortfall)]
+    return GeneratorAudit(
+        send_lag_p99_ms=_worst(audit.send_lag_p99_ms for audit in parts),
+        run_delay_ms_per_s=_worst(audit.run_delay_ms_per_s for audit in parts),
+        cpu_pressure_percent=_worst(audit.cpu_pressure_percent for audit in parts),
+        cpu_pressure_avg10=_worst(audit.cpu_pressure_avg10 for audit in parts),
+        steal=_worst(audit.steal for audit in parts),
+        gc_pause_max_ms=_worst(audit.gc_pause_max_ms for audit in parts),
+        loop_stall_max_ms=_worst(audit.loop_stall_max_ms for audit in parts),
+        shares_host_with=sorted({name for audit in parts for name in audit.shares_host_with}),
+        unavailable=[f"{name}: {text}" for name, audit in audits.items() for text in audit.unavailable],
+        offered=not shortfalls,
+        shortfall="; ".join(shortfalls),
+        valid=all(audit.valid for audit in parts),
+        reasons=[f"{name}: {text}" for name, audit in audits.items() for text in audit.reasons],
+    )
 
-    shortfalls = [*lost, *(f"{name}: {audit['shortfall']}" for name, audit in audits.items() if audit["shortfall"])]
-    return {
-        **{
-            key: max((float(audit[key]) for audit in audits.values() if audit[key] is not None), default=None)
-            for key in _FIGURES
-        },
-        "shares_host_with": sorted({str(name) for audit in audits.values() for name in audit["shares_host_with"]}),
-        "unavailable": prefixed_messages("unavailable"),
-        "offered": not shortfalls,
-        "shortfall": "; ".join(shortfalls),
-        "valid": all(audit["valid"] for audit in audits.values()),
-        "reasons": prefixed_messages("reasons"),
-    }
+
+def _worst(figures: Iterable[float | None]) -> float | None:
+    return max((figure for figure in figures if figure is not None), default=None)

@@ -55,7 +55,7 @@ class Status:
         self._clock = clock
         self._started = clock()
         self._written_at = 0.0
-        self.asks: dict[str, t.Any] = {}  # the engine's pending request to the controller
+        self.asks: dict[str, object] = {}  # the engine's pending request to the controller
         self._capture: dict[str, object] = {}  # the engine's latest request for profiles
         self._capture_count = 0
         self._down: list[str] = []

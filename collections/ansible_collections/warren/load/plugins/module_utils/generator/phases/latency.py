@@ -12,6 +12,8 @@ import time
 import typing as t
 
 from ...records import defaults
+from ...records.measurements.calls import LatencyResult
+from ...records.record import ABSENT, NULL
 from ..checks.reply_checks import ReplyChecks
 from ..engine.answers import answers
 from ..engine.arrivals import schedule, schedule_duration
@@ -95,7 +97,7 @@ class _Schedule(t.NamedTuple):
     seconds: float | None
 
 
-async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> LatencyResult:
     """Send the calls, and return the ``latency`` module's measurements.
 
     Also records in ``reporter.audit`` whether the load generator kept up with the schedule.
@@ -154,25 +156,23 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         calls.excused, excused_seconds = touched(recording, episodes, manager, cluster.managers)
         recording = _without(recording, calls.excused)
     count = options.calls - len(calls.excused)
-    measured = {
-        **describe_mix(calls),
-        "manager": manager,
-        "started": started_at,
-        "ended": ended_at,
-        **_summarize(recording, count, seconds, options, audit, excused_seconds),
-        "seed": options.drawn_from,
-        "concurrency": options.concurrency,
-        "calibration": baseline,
-        "warm_up": await warm_up.summarize(),
-        "rates": calls.by_rate(recording, options, rate, offsets, audit.stalls) if is_open_loop else [],
-        "methods": calls.by_method(recording, options, seconds, audit.stalls, excused_seconds),
-        "slowest": calls.slowest(recording),
-        "answers": answers(recording),
-        "probes": probe_results,
-        "replies": checks.summary(),
-        **({"around_faults": fault_periods, "excused": len(calls.excused)} if fault_periods else {}),
-        **sender.measurements,
-    }
+    measured = describe_mix(calls) | LatencyResult(manager=manager, started=started_at, ended=ended_at)
+    measured |= _summarize(recording, count, seconds, options, audit, excused_seconds)
+    measured |= LatencyResult(
+        seed=options.drawn_from,
+        concurrency=options.concurrency,
+        calibration=baseline or NULL,
+        warm_up=await warm_up.summarize() or NULL,
+        rates=calls.by_rate(recording, options, rate, offsets, audit.stalls) if is_open_loop else [],
+        methods=calls.by_method(recording, options, seconds, audit.stalls, excused_seconds),
+        slowest=calls.slowest(recording),
+        answers=answers(recording),
+        probes=probe_results or NULL,
+        replies=checks.summary(),
+        around_faults=fault_periods or ABSENT,
+        excused=len(calls.excused) if fault_periods else ABSENT,
+        generators=sender.rows or ABSENT,
+    )
     if is_open_loop:
         await profile_if_slow(client, calls, recording, rate, probes, probe_results, options, reporter)
     return add_scheduler_ticks(measured)
@@ -199,7 +199,7 @@ def _report_sending(
         reporter.end_early()
     reporter.problems += calls.closings()
     lag = recording.own_lag() if is_open_loop else []
-    reporter.audit = {"generator": audit.report(lag, options.shares_host_with, missing_load)}
+    reporter.audit.generator = audit.report(lag, options.shares_host_with, missing_load)
 
 
 def _without(recording: Recording, excused: set[int]) -> Recording:
@@ -209,13 +209,13 @@ def _without(recording: Recording, excused: set[int]) -> Recording:
 
 def _summarize(
     recording: Recording, count: int, seconds: float | None, options: Options, audit: Audit, excused_seconds: float
-) -> dict[str, object]:
+) -> LatencyResult:
     """Summarize ``count`` calls and their schedule. ``seconds`` is its duration, or None for a closed loop."""
     if seconds is None:
         summary = summarize_calls(recording, count, timeout=options.timeout, planned=False)
-        return {**summary, "rate_planned": None, "arrivals": None}
+        return summary | LatencyResult(rate_planned=None, arrivals=None)
     summary = summarize_open_loop(recording, count, seconds, options, audit.stalls, excused_seconds)
-    return {**summary, "rate_planned": options.rate, "arrivals": options.arrivals}
+    return summary | LatencyResult(rate_planned=options.rate, arrivals=options.arrivals)
 
 
 async def _send(

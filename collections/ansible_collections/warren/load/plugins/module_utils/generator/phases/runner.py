@@ -34,6 +34,8 @@ from ...api.message_classes import PROTOBUF_IMPORT_ERROR
 from ...node import symptoms
 from ...node.state import state_folder
 from ...records import defaults, journal
+from ...records.record import ABSENT
+from ...records.step import StepRecord
 from ...text import masking, untrusted
 from ..claims.claims import renewing
 from ..engine.arrivals import KINDS
@@ -47,14 +49,14 @@ from ..polling.retries import Retries
 from ..timing.methods import DEFAULT
 
 if t.TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping
+    from collections.abc import Awaitable, Callable, Coroutine, Mapping
 
-    Phase = Callable[[Cluster, t.Any, Reporter], Awaitable[Mapping[str, object]]]
+    from _typeshed import DataclassInstance
+
     OpenCluster = Callable[[], Awaitable[Cluster]]
-    Query = Callable[[OpenCluster, t.Any], Awaitable[Mapping[str, object]]]
-
 Arguments = dict[str, dict[str, object]]
-
+Options = t.TypeVar("Options", bound="DataclassInstance")
+T = t.TypeVar("T")
 CONNECTION: Arguments = {
     "managers": {
         "type": "list",
@@ -140,7 +142,7 @@ def connect(params: dict[str, t.Any], may_pin: bool = False) -> Awaitable[Cluste
     return Cluster.connect([Manager(**manager) for manager in params["managers"]], security, params["dialect"])
 
 
-def options_of(kind: type[t.Any], params: dict[str, t.Any]) -> t.Any:
+def options_of(kind: type[Options], params: Mapping[str, object]) -> Options:
     """Build a phase's options dataclass from the module's parameters of the same names."""
     return kind(**{field.name: params[field.name] for field in dataclasses.fields(kind)})
 
@@ -157,9 +159,9 @@ def _module(arguments: Arguments) -> AnsibleModule:
     return module
 
 
-def _disk_state(path: Path | None) -> dict[str, bool]:
+def _disk_state(path: Path | None) -> StepRecord:
     """Return the key by which measure/bed_failures.py learns that the generator's disk is full."""
-    return {"_full_disk": True} if path and state_folder.is_disk_full(str(path)) else {}
+    return StepRecord(_full_disk=True) if path and state_folder.is_disk_full(str(path)) else StepRecord()
 
 
 def _symptom(error: WarrenError) -> symptoms.Symptom:
@@ -179,14 +181,26 @@ def _symptom(error: WarrenError) -> symptoms.Symptom:
     return symptoms.symptom(symptoms.WRONG_REPLY, text, error.method)
 
 
-def _run_or_fail(module: AnsibleModule, body: Callable[[Stop], t.Any], log: Path | None = None) -> t.Any:
+def _fail(module: AnsibleModule, **result: object) -> t.NoReturn:
+    module.fail_json(**_plain(result))
+    raise SystemExit(1)
+
+
+def _plain(result: Mapping[str, object]) -> dict[str, object]:
+    """Return a result without subclasses of str and dict, such as ErrorText and Record, which Ansible refuses."""
+    return dict(untrusted.clean(result, str))
+
+
+def _run_or_fail(
+    module: AnsibleModule, body: Callable[[Stop], Coroutine[object, object, T]], log: Path | None = None
+) -> T:
     """Run ``body`` and return its result, or fail the module. The traceback of a bug is written to ``log``."""
     try:
         return run(body)
     except (WarrenError, ValueError, state_folder.StateFolderError) as error:
         observed = {"_symptom": _symptom(error)} if isinstance(error, WarrenError) else {}
         details = {**observed, **getattr(error, "returned", {}), **_disk_state(log)}
-        return module.fail_json(msg=untrusted.sanitise_text(error_message(error)), **details)
+        _fail(module, msg=untrusted.sanitise_text(error_message(error)), **details)
     except Exception as error:
         log_hint = ""
         if log is not None:
@@ -195,7 +209,8 @@ def _run_or_fail(module: AnsibleModule, body: Callable[[Stop], t.Any], log: Path
                 log_hint = f"; its traceback is in {log}"
             except OSError:
                 pass
-        return module.fail_json(
+        _fail(
+            module,
             msg=f"Unexpected {type(error).__name__}: {error}{log_hint}. This is a bug in warren.load.",
             **_disk_state(log),
         )
@@ -203,8 +218,8 @@ def _run_or_fail(module: AnsibleModule, body: Callable[[Stop], t.Any], log: Path
 
 def run_phase(
     name: str,
-    phase: Phase,
-    kind: type[t.Any],
+    phase: Callable[[Cluster, Options, Reporter], Awaitable[Mapping[str, object]]],
+    kind: type[Options],
     arguments: Arguments,
     *,
     changing: tuple[str, ...] = (),
@@ -222,8 +237,7 @@ def run_phase(
     The run's exclusive claim on the cluster is renewed while the phase runs. Pass ``renews_claim=False`` if the phase
     renews and releases that claim itself.
 
-    The module returns ``measurements``, ``audit``, ``problems``, ``retries``, ``rpcs`` and ``stopped``, which is the
-    reason why the phase ended early, or null.
+    The module returns a StepRecord.
     """
     module = _module({**CONNECTION, **RUN, **arguments})
     params = {**module.params, "check_mode": module.check_mode}
@@ -232,7 +246,7 @@ def run_phase(
     if name_error := state_folder.name_error("step", step):
         module.fail_json(msg=name_error)
 
-    async def body(stop: Stop) -> dict[str, t.Any]:
+    async def body(stop: Stop) -> StepRecord:
         options = options_of(kind, params)
         with (
             masking.knowing(json.loads(params["_masked"] or "[]")),
@@ -257,17 +271,17 @@ def run_phase(
                     watch_records(cluster, params["run_id"], reporter) if watching else nullcontext(),
                 ):
                     measurements = await phase(cluster, options, reporter)
-            return {
-                **untrusted.clean(reporter.returned),
-                # Ansible accepts no subclass of str, such as ErrorText.
-                "measurements": untrusted.clean(measurements, lambda text: untrusted.sanitise_line(str(text))),
-                "audit": reporter.audit | ({"test_bed": reporter.test_bed} if reporter.test_bed else {}),
-                "stopped": reporter.ended_early,
-                "problems": reporter.problems,
-                "retries": most_frequent(reporter.retries),
-                "rpcs": calls.counts(),
-                **({"_full_disk": True} if reporter.saw_full_disk else {}),
-            }
+            record = StepRecord(
+                measurements=untrusted.clean(measurements, lambda text: untrusted.sanitise_line(str(text))),
+                audit=reporter.audit,
+                stopped=reporter.ended_early,
+                problems=reporter.problems,
+                retries=most_frequent(reporter.retries),
+                rpcs=calls.counts(),
+                _full_disk=reporter.saw_full_disk or ABSENT,
+            )
+            record.update(untrusted.clean(reporter.returned))
+            return record
 
     knows_check_mode = any(field.name == "check_mode" for field in dataclasses.fields(kind))
     if module.check_mode and changing and not knows_check_mode:
@@ -285,10 +299,16 @@ def run_phase(
     run_journal.write(name, {"event": journal.ENDED, "step": step, "result": result})
     run_journal.close()
     change_keys = [*changing, *(would_change if module.check_mode else ())]
-    module.exit_json(changed=any(result["measurements"].get(count) for count in change_keys), **result)
+    measured = result.measurements or {}
+    module.exit_json(changed=any(measured.get(count) for count in change_keys), **_plain(result))
 
 
-def run_query(query: Query, kind: type[t.Any], arguments: Arguments, may_pin: bool = False) -> None:
+def run_query(
+    query: Callable[[OpenCluster, Options], Awaitable[Mapping[str, object]]],
+    kind: type[Options],
+    arguments: Arguments,
+    may_pin: bool = False,
+) -> None:
     """Run ``query`` as the main function of a read-only Ansible module, and exit the module with its result.
 
     If ``may_pin`` is true and the leader is not among the listed managers, its certificate is trusted on first use. Set
@@ -302,4 +322,4 @@ def run_query(query: Query, kind: type[t.Any], arguments: Arguments, may_pin: bo
             result = await query(lambda: connect(params, may_pin=may_pin), options_of(kind, params))
         return {**result, "rpcs": calls.counts()} if params.get("run_id") else result
 
-    module.exit_json(**{"changed": False, **_run_or_fail(module, body)})
+    module.exit_json(**{"changed": False, **_plain(_run_or_fail(module, body))})

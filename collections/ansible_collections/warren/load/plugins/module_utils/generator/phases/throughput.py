@@ -22,6 +22,8 @@ import time
 import typing as t
 
 from ...api.timers import SCHEDULER_TICK
+from ...records.measurements.calls import Bottleneck, ClosedLoop, LatencyResult, ThroughputResult, WarmUpCalls
+from ...records.record import ABSENT, NULL
 from ...stats import starvation
 from ...stats.summaries import number, rate_number
 from ..checks.reply_checks import ReplyChecks
@@ -112,7 +114,7 @@ class Options(CallOptions):
         )
 
 
-async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> ThroughputResult:
     """Run the throughput test, and return the ``throughput`` module's measurements.
 
     If calls are also sent at a fixed rate, ``reporter.audit`` records whether the load generator kept up.
@@ -130,26 +132,25 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         loops = [ab_loop, parallel_loop, *wider_loops]
         best = max(wider_loops or loops, key=_Loop.achieved_rate)
         highest_rate = best.achieved_rate()
-        result: dict[str, t.Any] = {
-            **describe_mix(ab_loop.calls),
-            "manager": manager,
-            "started": began,
-            "warm_up": test.warm_up_summary,
-            "ab": {"concurrency": options.concurrency, "connections": 1, **ab_loop.to_measurements()},
-            "parallel": {
-                "clients": options.clients,
-                "calls_each": options.calls_each,
-                "connections": options.clients,
-                **parallel_loop.to_measurements(),
-            },
-            "wider": [
-                {"concurrency": loop.outstanding, "connections": 1, **loop.to_measurements()} for loop in wider_loops
+        mix = describe_mix(ab_loop.calls)
+        clients = ClosedLoop(clients=options.clients, calls_each=options.calls_each, connections=options.clients)
+        result = ThroughputResult(
+            method=mix.method,
+            mix=mix.mix,
+            reply_bytes=mix.reply_bytes,
+            manager=manager,
+            started=began,
+            warm_up=test.warm_up_summary or NULL,
+            ab=ClosedLoop(concurrency=options.concurrency, connections=1) | ab_loop.to_measurements(),
+            parallel=clients | parallel_loop.to_measurements(),
+            wider=[
+                ClosedLoop(concurrency=loop.outstanding, connections=1) | loop.to_measurements() for loop in wider_loops
             ],
-            "highest_rate": best.rate,
-            "limit": _find_bottleneck(best, loops, grew=grew) if highest_rate else None,
-            "planned": None,
-            "probe_services": 0,
-        }
+            highest_rate=best.rate,
+            limit=_find_bottleneck(best, loops, grew=grew) if highest_rate else NULL,
+            planned=NULL,
+            probe_services=0,
+        )
         reporter.problems += [sentence for loop in loops for sentence in loop.calls.closings()]
         if not highest_rate:
             reporter.problems.append(
@@ -159,15 +160,15 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             rate = min(highest_rate * SHARE, MAX_OPEN_LOOP_CALLS / options.seconds)
             count = max(1, round(rate * mean_share(options.arrivals) * options.seconds))
             offsets = schedule(options.arrivals, rate, count, options.drawn_from)
-            result["planned"] = add_scheduler_ticks(
+            result.planned = add_scheduler_ticks(
                 await test.run_open_loop(offsets, rate, ProbeServices(cluster, options, reporter))
             )
-            result["probe_services"] = (result["planned"]["probes"] or {}).get("sent", 0)
-    if test.left_out or (highest_rate and result["planned"] is None):
+            result.probe_services = result.planned.probes.sent or 0
+    if test.left_out or (highest_rate and not result.planned):
         reporter.end_early()
     test.sender.conclude()
-    result["replies"] = checks.summary()
-    result["duration"] = time.monotonic() - started
+    result.replies = checks.summary()
+    result.duration = time.monotonic() - started
     if test.profile_if_slow:
         await test.profile_if_slow()
     return result
@@ -187,7 +188,7 @@ class _Loop:
     def rate(self) -> Figure:
         """Return the answered calls per second, with a confidence interval based on the gaps between replies."""
         rate_from_gaps = rate_number(self.recording.answered().done, 0.0, "1/s")
-        return number(self.achieved_rate(), "1/s", rate_from_gaps["n"], rate_from_gaps["low"], rate_from_gaps["high"])
+        return number(self.achieved_rate(), "1/s", rate_from_gaps.n or 0, rate_from_gaps.low, rate_from_gaps.high)
 
     def achieved_rate(self) -> float:
         """Return the number of answered calls per second."""
@@ -195,23 +196,27 @@ class _Loop:
         answered = len(recording) - sum(recording.call_errors().values())
         return answered / recording.duration if recording.duration else 0.0
 
-    def to_measurements(self) -> dict[str, t.Any]:
+    def to_measurements(self) -> ClosedLoop:
         """Return this closed loop's measurements, without the metrics that only apply to an open loop."""
         call_count = len(self.recording) if self.name == "wider" else len(self.calls.plan)
         measured = summarize_calls(self.recording, call_count, timeout=0.0, planned=False)
-        for name in ("rate_achieved", "response_time", "server_time", "send_lag", "withheld"):
-            del measured[name]
-        waited = None if self.share.waited is None else number(self.share.waited, "%")
-        return {
-            **measured,
-            "rate": self.rate,
-            "generator_cpu": number(self.share.used, "%"),
-            "generator_waited": waited,
-        }
+        return ClosedLoop(
+            calls=measured.calls,
+            ok=measured.ok,
+            errors=measured.errors,
+            timeouts=measured.timeouts,
+            error_count=measured.error_count,
+            unsent=measured.unsent,
+            service_time=measured.service_time,
+            duration=measured.duration,
+            rate=self.rate,
+            generator_cpu=number(self.share.used, "%"),
+            generator_waited=NULL if self.share.waited is None else number(self.share.waited, "%"),
+        )
 
 
-def _find_bottleneck(best: _Loop, loops: Sequence[_Loop], *, grew: bool) -> dict[str, str]:
-    """Return what limited the throughput, as ``{"of": bottleneck, "because": evidence}``.
+def _find_bottleneck(best: _Loop, loops: Sequence[_Loop], *, grew: bool) -> Bottleneck:
+    """Return what limited the throughput.
 
     The bottleneck is "generator", "server", "streams" (the server's limit on concurrent calls per connection) or
     "callers" (the concurrency was too low). ``grew`` is true if the rate was still rising at the highest
@@ -226,16 +231,16 @@ def _find_bottleneck(best: _Loop, loops: Sequence[_Loop], *, grew: bool) -> dict
             if cpu_waited >= 1
             else ", and cannot use more than one"
         )
-        return {"of": "generator", "because": f"the generator used {cpu_used:.0f} % of a CPU{suffix}"}
+        return Bottleneck(of="generator", because=f"the generator used {cpu_used:.0f} % of a CPU{suffix}")
     if streams <= widest.outstanding and (grew or streams <= loops[0].outstanding):
-        return {"of": "streams", "because": f"the server accepts {streams} calls at a time on a connection"}
+        return Bottleneck(of="streams", because=f"the server accepts {streams} calls at a time on a connection")
     if grew or widest.outstanding <= loops[0].outstanding:
-        return {"of": "callers", "because": f"no more than {widest.outstanding} outstanding calls were tried"}
+        return Bottleneck(of="callers", because=f"no more than {widest.outstanding} outstanding calls were tried")
     because = (
         f"{widest.outstanding} outstanding calls did not raise the rate, and the generator used {cpu_used:.0f} % of "
         "a CPU"
     )
-    return {"of": "server", "because": because}
+    return Bottleneck(of="server", because=because)
 
 
 class _ThroughputTest:
@@ -267,7 +272,7 @@ class _ThroughputTest:
         self._checked_position = table.tell()  # the position in the samples file up to which replies have been checked
         self.left_out = 0
         self.sender = Sender(options.generators, 0, options, reporter)
-        self.warm_up_summary: dict[str, t.Any] | None = None
+        self.warm_up_summary: WarmUpCalls | None = None
         self.profile_if_slow: Callable[[], Awaitable[None]] | None = None  # set once the open loop has run
 
     async def run_concurrent_calls(self, name: str, concurrency: int, seconds: float = math.inf) -> _Loop:
@@ -349,7 +354,7 @@ class _ThroughputTest:
             best = loops[-1]
         return loops, grew
 
-    async def run_open_loop(self, offsets: list[float], rate: float, probes: ProbeServices) -> dict[str, t.Any]:
+    async def run_open_loop(self, offsets: list[float], rate: float, probes: ProbeServices) -> LatencyResult:
         """Run the open loop on one connection, with calls due at ``offsets``, and return its measurements."""
         options, reporter, sender = self._options, self._reporter, self.sender
         count = len(sender.own_offsets(offsets))
@@ -390,7 +395,7 @@ class _ThroughputTest:
         missing_load = shortfall(recording, offsets)
         if recording.gave_up:
             reporter.problems.append(f"{missing_load}: {GAVE_UP}")
-        reporter.audit = {"generator": audit.report(recording.own_lag(), options.shares_host_with, missing_load)}
+        reporter.audit.generator = audit.report(recording.own_lag(), options.shares_host_with, missing_load)
         reporter.problems += calls.closings()
         calls.tally(warm_up_recording)
         calls.tally(recording, judged=True)
@@ -398,23 +403,22 @@ class _ThroughputTest:
         self.profile_if_slow = functools.partial(
             profile_if_slow, self._client, calls, recording, rate, probes, probe_results, options, reporter
         )
-        return {
-            **describe_mix(calls),
-            "manager": self._manager,
-            **summarize_open_loop(recording, len(offsets), seconds, options, audit.stalls),
-            "rate_planned": rate,
-            "arrivals": options.arrivals,
-            "seed": options.drawn_from,
-            "concurrency": 0,
-            "calibration": baseline,
-            "warm_up": await warm_up.summarize(),
-            "rates": calls.by_rate(recording, options, rate, offsets, audit.stalls),
-            "methods": calls.by_method(recording, options, seconds, audit.stalls),
-            "slowest": calls.slowest(recording),
-            "answers": answers(recording),
-            "probes": probe_results,
-            **sender.measurements,
-        }
+        measured = describe_mix(calls) | summarize_open_loop(recording, len(offsets), seconds, options, audit.stalls)
+        return measured | LatencyResult(
+            manager=self._manager,
+            rate_planned=rate,
+            arrivals=options.arrivals,
+            seed=options.drawn_from,
+            concurrency=0,
+            calibration=baseline or NULL,
+            warm_up=await warm_up.summarize() or NULL,
+            rates=calls.by_rate(recording, options, rate, offsets, audit.stalls),
+            methods=calls.by_method(recording, options, seconds, audit.stalls),
+            slowest=calls.slowest(recording),
+            answers=answers(recording),
+            probes=probe_results or NULL,
+            generators=sender.rows or ABSENT,
+        )
 
     def _sample_writer(self, method_of: Callable[[int], str], part: str) -> Callable[[Recording], None]:
         return self._live_metrics.update_callback(calls_into(self._table, method_of, part))

@@ -12,6 +12,7 @@ import typing as t
 from ...api import call_times, hollow_nodes
 from ...api.errors import WarrenError
 from ...api.schema import message
+from ...records.audit import BedFailure
 from ...text import untrusted
 from ...text.units import truncate_list
 from .observing import Observer, in_background
@@ -72,5 +73,5 @@ def _record_withdrawal(nodes: list[NodeRecord], reporter: Reporter) -> str:
     """If the hollow workers have withdrawn, record a test bed failure and return its text. Otherwise, return ""."""
     if not (services := hollow_nodes.displaced_services(nodes)):
         return ""
-    reporter.test_bed = {"kind": KIND, "failure": failure_text(services), "remedy": REMEDY}
+    reporter.audit.test_bed = BedFailure(kind=KIND, failure=failure_text(services), remedy=REMEDY)
     return failure_text(services)

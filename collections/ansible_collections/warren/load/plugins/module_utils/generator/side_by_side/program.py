@@ -23,6 +23,7 @@ from pathlib import Path
 from ...api.errors import WarrenError
 from ...node.processes import supervision
 from ...node.state import state_folder
+from ...records.sampling import SamplerResult
 from ..engine import loop
 from . import namespaces, side_records, trace, work_folder
 from .round_load import EqualLoad, each
@@ -109,7 +110,7 @@ class Round:
         async with load.counting_commits(side, self._profilers[side.name].commits):
             await load.check_containers(side)
 
-    async def _result(self, side: Side, sampled: dict[str, t.Any]) -> SideResult:
+    async def _result(self, side: Side, sampled: SamplerResult) -> SideResult:
         usage, profiler, phase_records = self._usage.get(side.name), self._profilers[side.name], {}
         if self._load and not self._spec["trace"]:
             with contextlib.suppress(WarrenError):
@@ -118,8 +119,8 @@ class Round:
             side_records.add_samples(side)
         if usage and usage.peak_memory:
             # The kernel's peak covers the time between samples, and was read before profiling used any memory.
-            for row in (row for row in sampled["rows"] if row["kind"] == "manager"):
-                row["rss_peak"]["value"] = round(usage.peak_memory / 2**20, 2)
+            for row in (row for row in sampled.rows if row.kind == "manager"):
+                row.rss_peak.value = round(usage.peak_memory / 2**20, 2)
         profiles = {"captures": profiler.captures, "unavailable": profiler.unavailable}
         return {
             "error": side.error,

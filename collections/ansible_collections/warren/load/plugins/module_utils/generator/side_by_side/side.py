@@ -19,6 +19,8 @@ from ...node.processes.targets import Target
 from ...node.sampler import sampler
 from ...node.state import state_folder
 from ...node.system import process_table
+from ...records.sampling import SamplerResult
+from ...records.shapes import load
 from ..engine.recording import Recording
 from ..engine.reporter import Reporter
 from ..phases import admission
@@ -95,14 +97,10 @@ class Side:
             self._crash = error.crash
             raise self.break_off(error.with_last_words()) from error
 
-    def start_up(self, sampled: Tree) -> Tree:
+    def start_up(self, sampled: SamplerResult) -> Tree:
         """Return how the manager started. An exit before the sampler saw it counts as a crash at start-up."""
         manager, crash = self.spec["manager"], self._crash
-        if (
-            self.error
-            and self.pid
-            and not any(row["kind"] == "manager" and row["ended"] for row in sampled.get("rows", ()))
-        ):
+        if self.error and self.pid and not any(row.kind == "manager" and row.ended for row in sampled.rows):
             crash = supervision.find_crash(manager["name"], manager["pid_file"], manager["log_file"])
         return {"manager_starts": self._start_counts, **({"start_crashes": [crash]} if crash else {})}
 
@@ -135,12 +133,12 @@ class Side:
             self._sampler_folder, self.run_id, targets, interval=1.0, scrape=1.0, seconds=_MAX_SAMPLING_SECONDS
         )
 
-    def stop_sampler(self) -> Tree:
-        """Return the sampler's result, or {} if the round was aborted before the sampler started."""
+    def stop_sampler(self) -> SamplerResult:
+        """Return the sampler's result, which is empty if the round was aborted before the sampler started."""
         return (
-            dict(sampler.collect(self._sampler_folder, self.run_id, (None, None)))
+            load(SamplerResult, sampler.collect(self._sampler_folder, self.run_id, (None, None)))
             if Path(self._sampler_folder).is_dir()
-            else {}
+            else SamplerResult()
         )
 
     async def connect(self, stack: contextlib.AsyncExitStack) -> None:
@@ -161,7 +159,7 @@ class Side:
 
 def _start(start: Start, prefix: Sequence[str], start_counts: StartAttempts) -> int:
     """Start a process, count the attempts in ``start_counts``, and return its pid."""
-    fields: Tree = {**start, "argv": [*prefix, *start["argv"]]}
+    fields: dict[str, t.Any] = {**start, "argv": [*prefix, *start["argv"]]}
     retries = fields.pop("retries")
     pid = supervision.start_retrying(supervision.SupervisedProgram(**fields), retries, start_counts)[0].pid
     namespaces.raise_priority(pid)

@@ -7,7 +7,9 @@ from __future__ import annotations
 
 import typing as t
 
-Tree = dict[str, t.Any]
+from ...records.step import StepRecord
+
+Tree = dict[str, object]
 
 
 class Start(t.TypedDict):
@@ -85,7 +87,7 @@ class SideResult(t.TypedDict):
 
     error: str
     log: list[str]
-    records: dict[str, Tree]
+    records: dict[str, StepRecord]
     cost: Tree
     sampler: Tree
     profiles: Tree

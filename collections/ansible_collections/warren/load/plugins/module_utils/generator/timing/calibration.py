@@ -16,6 +16,7 @@ from ...api.dialect import Dialect
 from ...api.errors import WarrenError
 from ...api.lean_client import LeanClient
 from ...node.system.standalone import source
+from ...records.measurements.calls import Calibration
 from ...stats.summaries import number, summary
 from ..engine import null_server
 from ..engine.arrivals import RISING, schedule
@@ -35,7 +36,7 @@ DRAIN = 0.5  # seconds to wait for the last replies
 
 async def calibrate(
     seconds: float, arrivals: str, rate: float, reply_bytes: int, reporter: Reporter
-) -> dict[str, t.Any] | None:
+) -> Calibration | None:
     """Time calls to a no-op server for ``seconds``, to measure the load generator's own overhead.
 
     Return None if ``seconds`` is 0 or the calibration fails. The calls use the run's arrival pattern. ``rate`` and
@@ -57,12 +58,12 @@ async def calibrate(
     except (OSError, WarrenError) as error:
         reporter.problems.append(f"The generator's host could not be calibrated: {error}")
         return None
-    return {
-        "calls": calls,
-        "rate": rate,
-        "reply_bytes": size,
-        "error_count": recording.failed,
-        "response_time": summary(recording.answered().waits(DRAIN), "ms"),
-        "stalled": number(100 * audit.stalls.total / recording.duration, "%"),
-        "stall_max": number(1e3 * audit.stall_max, "ms"),
-    }
+    return Calibration(
+        calls=calls,
+        rate=rate,
+        reply_bytes=size,
+        error_count=recording.failed,
+        response_time=summary(recording.answered().waits(DRAIN), "ms"),
+        stalled=number(100 * audit.stalls.total / recording.duration, "%"),
+        stall_max=number(1e3 * audit.stall_max, "ms"),
+    )

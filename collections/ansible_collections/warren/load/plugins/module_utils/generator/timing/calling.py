@@ -22,6 +22,17 @@ from ...api.cluster import ENQUEUE_SLACK, ENQUEUE_TIMEOUT
 from ...api.errors import TIMEOUT, WarrenError, having, is_transient, text_of
 from ...api.timers import periods
 from ...records import defaults
+from ...records.measurements.calls import (
+    CallStatistics,
+    LatencyResult,
+    MethodCalls,
+    PeriodicStall,
+    RateCalls,
+    SlowCall,
+    SlowSpan,
+    Window,
+)
+from ...records.record import ABSENT, NULL
 from ...records.run_names import run_id_of, seed_of
 from ...stats import stalls as server_stalls
 from ...stats.summaries import latency_summary, number, summary
@@ -48,30 +59,12 @@ GIVE_UP_FRACTION = 0.2
 # A measurement must last at least this fraction of the required duration. The margin allows for rounded call rates.
 TOLERANCE = 0.98
 COLUMNS = (*engine.COLUMNS, "method")
-_BREAKDOWN_KEYS = ("calls", "ok", "errors", "error_count", "service_time", "response_time", "server_time")
 # TAIL is the fraction of calls treated as the slowest. It is large enough to cover p99's confidence interval.
 # TAIL_SPANS is the maximum number of periods with slow calls that slow_spans() returns.
 TAIL, TAIL_SPANS = 0.02, 30
 SLOWEST = 10  # number of slowest calls that are listed in the results
 GAVE_UP = "the verdict was already certain (to send all calls anyway, set warren_load_give_up=false)"
 TRIES = 3  # attempts for each setup call, such as warming up a connection
-
-
-class SlowSpan(t.TypedDict):
-    """A time range (``start`` and ``end`` are Unix times), and the number of very slow calls within it."""
-
-    start: float
-    end: float
-    calls: int
-
-
-class SlowCall(t.TypedDict):
-    """One of the slowest calls. ``due`` is its scheduled Unix time, and ``waited`` is its response time in ms."""
-
-    due: float
-    waited: float
-    method: str
-    error: str
 
 
 @dataclasses.dataclass(frozen=True)
@@ -151,7 +144,7 @@ async def encoded_requests(client: Client, run_id: str, mix: Mix) -> dict[str, l
     return encoded
 
 
-async def _first_reply(call: Callable[[], Awaitable[t.Any]], retries: Retries) -> t.Any:
+async def _first_reply(call: Callable[[], Awaitable[bytes]], retries: Retries) -> bytes:
     """Return the first successful reply in TRIES attempts, so that a server that refuses some calls can be measured."""
     for _refused in range(TRIES - 1):
         try:
@@ -237,7 +230,7 @@ class PlannedCalls:
         seconds: float | None,
         stalls: Stalls | None = None,
         excused: float = 0.0,
-    ) -> list[dict[str, t.Any]]:
+    ) -> list[MethodCalls]:
         """Summarize the calls of each method, for ``latency.methods`` in the results.
 
         ``seconds`` is the planned duration of an open loop, or None for a closed loop.
@@ -252,13 +245,15 @@ class PlannedCalls:
                 times = summarize_open_loop(
                     method_calls, counts[name], _covered_seconds(recording, seconds), options, stalls, excused
                 )
-            row = {"method": name, "write": name in WRITES} | {key: times[key] for key in _BREAKDOWN_KEYS}
-            rows.append(row | ({"slow_spans": slow_spans(method_calls)} if len(self.mix) > 1 else {}))
+            row = MethodCalls(method=name, write=name in WRITES, response_time=times.response_time)
+            row.update(_statistics(times))
+            row.slow_spans = slow_spans(method_calls) if len(self.mix) > 1 else ABSENT
+            rows.append(row)
         return rows
 
     def by_rate(
         self, recording: Recording, options: CallOptions, rate: float, offsets: Sequence[float], stalls: Stalls
-    ) -> list[dict[str, t.Any]]:
+    ) -> list[RateCalls]:
         """Summarize the calls per method and per rate step, for a load whose rate rises to a peak of ``rate``.
 
         The list is reported as ``latency.rates``. It is empty if the rate is constant.
@@ -271,14 +266,27 @@ class PlannedCalls:
             times = summarize_calls(
                 recording.only(method_indexes.__contains__), len(method_indexes), timeout=options.timeout, stalls=stalls
             )
-            row = {"method": name, "low": span.low, "high": span.high, "seconds": span.end - span.begin}
-            rows.append(row | {key: times[key] for key in _BREAKDOWN_KEYS})
+            row = RateCalls(method=name, low=span.low, high=span.high, seconds=span.end - span.begin)
+            row.update(_statistics(times))
+            row.response_time = times.response_time
+            rows.append(row)
         return rows
 
     async def settle(self, reporter: Reporter, *recordings: Recording) -> None:
         """Wait until any unanswered write can no longer take effect, so that it is not applied after the cleanup."""
         if any(recording.failed for recording in recordings) and any(name in WRITES for name in self.mix):
             await reporter.pause(ENQUEUE_TIMEOUT + ENQUEUE_SLACK)
+
+
+def _statistics(calls: LatencyResult) -> CallStatistics:
+    return CallStatistics(
+        calls=calls.calls,
+        ok=calls.ok,
+        errors=calls.errors,
+        error_count=calls.error_count,
+        service_time=calls.service_time,
+        server_time=calls.server_time,
+    )
 
 
 def tally(method: str, recording: Recording, *, judged: bool) -> None:
@@ -296,7 +304,7 @@ def summarize_open_loop(
     options: CallOptions,
     paused: Stalls | None = None,
     excused: float = 0.0,
-) -> dict[str, t.Any]:
+) -> LatencyResult:
     """Summarize the open-loop calls that were scheduled over ``seconds``, and detect periodic server stalls.
 
     ``paused`` holds the periods in which the load generator itself stalled. If the measurement was too short, p99 and
@@ -311,24 +319,22 @@ def summarize_open_loop(
     measured = summarize_calls(recording, calls, timeout=options.timeout, stalls=paused, regular=regular)
     # Divide by at least the planned duration, because the last call is sent before the schedule ends.
     if recording.sending:
-        measured["rate_achieved"] = number(
-            measured["ok"] / max(max(recording.sending, seconds) - excused, 1e-6), "1/s", measured["ok"]
-        )
+        sending = max(max(recording.sending, seconds) - excused, 1e-6)
+        measured.rate_achieved = number(len(answered) / sending, "1/s", len(answered))
     seconds = max(0.0, seconds - excused)
     enough = seconds >= TOLERANCE * options.window
     coverage = f"over {seconds:.3g} s" + ("" if enough else f" of the {options.window:g} s required")
-    for tail in ("p99", "p999"):
-        if measured["response_time"][tail]["value"] is not None:
-            measured["response_time"][tail] |= {"coverage": coverage, "complete": enough}
+    for tail in (measured.response_time.p99, measured.response_time.p999):
+        if tail.value is not None:
+            tail.coverage, tail.complete = coverage, enough
     if options.arrivals in RISING:
-        for figure in measured["response_time"].values():
-            figure["unjudged"] = "the call rate was rising, but the limit is for a constant rate"
-    return {
-        **measured,
-        "window": {"seconds": seconds, "needed": options.window, "enough": enough, "sees": coverage},
-        "stalls": None if cycle is None else _stall_summary(cycle, waits),
-        "slow_spans": slow_spans(recording),
-    }
+        for figure in measured.response_time.statistics.values():
+            figure.unjudged = "the call rate was rising, but the limit is for a constant rate"
+    return measured | LatencyResult(
+        window=Window(seconds=seconds, needed=options.window, enough=enough, sees=coverage),
+        stalls=NULL if cycle is None else _stall_summary(cycle, waits),
+        slow_spans=slow_spans(recording),
+    )
 
 
 def slow_spans(recording: Recording) -> list[SlowSpan]:
@@ -341,7 +347,7 @@ def slow_spans(recording: Recording) -> list[SlowSpan]:
         spans.append((start, max(end, done), count + 1))
     fullest_spans = heapq.nlargest(TAIL_SPANS, spans, key=lambda span: (span[2], span[1] - span[0]))
     return [
-        {"start": round(recording.origin + start, 3), "end": round(recording.origin + end, 3), "calls": count}
+        SlowSpan(start=round(recording.origin + start, 3), end=round(recording.origin + end, 3), calls=count)
         for start, end, count in sorted(fullest_spans)
     ]
 
@@ -351,32 +357,28 @@ def slowest_calls(recording: Recording, method: Callable[[int], str]) -> list[Sl
     columns = (recording.index, recording.intended, recording.done, recording.outcome)
     slowest = heapq.nlargest(SLOWEST, zip(*columns, strict=True), key=lambda call: call[2] - call[1])
     return [
-        {
-            "due": round(recording.origin + intended, 3),
-            "waited": round((done - intended) * 1e3, 3),
-            "method": method(index),
-            "error": recording.texts[error_index],
-        }
+        SlowCall(
+            due=round(recording.origin + intended, 3),
+            waited=round((done - intended) * 1e3, 3),
+            method=method(index),
+            error=recording.texts[error_index],
+        )
         for index, intended, done, error_index in slowest
     ]
 
 
-def _stall_summary(cycle: server_stalls.Cycle, waits: Sequence[float]) -> dict[str, float | None]:
-    """Summarize a server stall that recurs periodically.
-
-    In the result, ``slower`` is the median latency during the stalls divided by the median latency between them.
-    """
+def _stall_summary(cycle: server_stalls.Cycle, waits: Sequence[float]) -> PeriodicStall:
     stalled_waits = [wait for index, wait in enumerate(waits) if index in cycle.calls]
     other_waits = [wait for index, wait in enumerate(waits) if index not in cycle.calls]
     usual_wait = statistics.median(other_waits) if other_waits else 0.0
-    return {
-        "period": cycle.period,
-        "length": cycle.length,
-        "first": cycle.first,
-        "slower": statistics.median(stalled_waits) / usual_wait if usual_wait else None,
-        "seen": cycle.seen,
-        "cycles": cycle.cycles,
-    }
+    return PeriodicStall(
+        period=cycle.period,
+        length=cycle.length,
+        first=cycle.first,
+        slower=statistics.median(stalled_waits) / usual_wait if usual_wait else None,
+        seen=cycle.seen,
+        cycles=cycle.cycles,
+    )
 
 
 def _covered_seconds(recording: Recording, seconds: float) -> float:
@@ -392,7 +394,7 @@ def summarize_calls(
     stalls: Stalls | None = None,
     planned: bool = True,
     regular: Collection[int] = (),
-) -> dict[str, t.Any]:
+) -> LatencyResult:
     """Return the call counts, achieved rate and latency statistics of a recording.
 
     ``calls`` is the number of calls that were planned. ``regular`` holds the indexes of the calls that were delayed
@@ -415,21 +417,21 @@ def summarize_calls(
         response_time = replied.waits(timeout)
         server_time = replied.waits(timeout, (stalls or Stalls()).within) + [0.0] * held_back
     sending_seconds = recording.sending
-    return {
-        "calls": calls,
-        "ok": answered,
-        "errors": most_frequent(errors),
-        "timeouts": having(TIMEOUT, most_frequent(errors)),
-        "error_count": errors.total(),
-        "unsent": recording.unsent,
-        "withheld": withheld,
-        "rate_achieved": number(answered / sending_seconds if sending_seconds else None, "1/s", answered),
-        "send_lag": summary(recording.send_lag() if planned else [], "ms"),
-        "service_time": latency_summary(replied.service_time(), missing),
-        "response_time": latency_summary(response_time, missing, regular),
-        "server_time": latency_summary(server_time, missing, regular),
-        "duration": recording.duration,
-    }
+    return LatencyResult(
+        calls=calls,
+        ok=answered,
+        errors=most_frequent(errors),
+        timeouts=having(TIMEOUT, most_frequent(errors)),
+        error_count=errors.total(),
+        unsent=recording.unsent,
+        withheld=withheld,
+        rate_achieved=number(answered / sending_seconds if sending_seconds else None, "1/s", answered),
+        send_lag=summary(recording.send_lag() if planned else [], "ms"),
+        service_time=latency_summary(replied.service_time(), missing),
+        response_time=latency_summary(response_time, missing, regular),
+        server_time=latency_summary(server_time, missing, regular),
+        duration=recording.duration,
+    )
 
 
 def give_up_predicate(calls: int) -> Callable[[Recording], bool]:
@@ -456,6 +458,6 @@ def shortfall(recording: Recording, offsets: Sequence[float]) -> str:
     return ""
 
 
-def describe_mix(calls: PlannedCalls) -> dict[str, t.Any]:
+def describe_mix(calls: PlannedCalls) -> LatencyResult:
     """Return the called methods, their weights and the reply size, for the results."""
-    return {"method": join_method_names(calls.mix), "mix": calls.mix, "reply_bytes": calls.reply_bytes}
+    return LatencyResult(method=join_method_names(calls.mix), mix=calls.mix, reply_bytes=calls.reply_bytes)

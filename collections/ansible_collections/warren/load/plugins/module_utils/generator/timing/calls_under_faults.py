@@ -13,6 +13,7 @@ import typing as t
 
 from ...api.errors import ABOUT_LEADER, facts_of
 from ...records.figures import Spread
+from ...records.measurements.calls import AroundFault, PeriodCalls
 from ...stats.summaries import summary
 from ..engine.fault_marks import read_episodes
 
@@ -25,23 +26,6 @@ if t.TYPE_CHECKING:
 
 POLL_INTERVAL = 0.1  # seconds between checks of the marker files
 RECONNECT_TIME = 0.5  # seconds that the generator gets after a fault to see its end and open a new connection
-
-
-class PeriodCalls(t.TypedDict):
-    """The calls that were due in one period, and the response time of those that were answered."""
-
-    calls: int
-    failed: int
-    response_time: Spread
-
-
-class AroundFault(t.TypedDict):
-    """The calls before, during and after one fault. ``began`` is the Unix time just before the fault."""
-
-    began: float
-    before: PeriodCalls
-    during: PeriodCalls
-    after: PeriodCalls
 
 
 @contextlib.asynccontextmanager
@@ -109,12 +93,12 @@ def around_faults(recording: Recording, episodes: Sequence[Episode]) -> list[Aro
     ends = [episode.recovered if episode.lost else episode.ended + RECONNECT_TIME for episode in episodes]
     previous_ends, next_starts = [-math.inf, *ends], [*(episode.began for episode in episodes[1:]), math.inf]
     return [
-        {
-            "began": round(episode.began, 3),
-            "before": _calls(recording, since, episode.began),
-            "during": _calls(recording, episode.began, end),
-            "after": _calls(recording, end, until),
-        }
+        AroundFault(
+            began=round(episode.began, 3),
+            before=_calls(recording, since, episode.began),
+            during=_calls(recording, episode.began, end),
+            after=_calls(recording, end, until),
+        )
         for episode, since, end, until in zip(episodes, previous_ends, ends, next_starts, strict=False)
         if episode.began <= recording.origin + recording.sending and end >= recording.origin
     ]
@@ -127,8 +111,5 @@ def _calls(recording: Recording, since: float, until: float) -> PeriodCalls:
     times = [1e3 * (done - due) for due, done, error in rows if not error]
     calls = len(rows) + sum(since <= due < until for _index, due in recording.unanswered)
     spread = summary(times, "ms")
-    return {
-        "calls": calls,
-        "failed": calls - len(times),
-        "response_time": {name: spread[name] for name in ("p50", "p99", "max")},
-    }
+    response_time = Spread(p50=spread.p50, p99=spread.p99, max=spread.max)
+    return PeriodCalls(calls=calls, failed=calls - len(times), response_time=response_time)

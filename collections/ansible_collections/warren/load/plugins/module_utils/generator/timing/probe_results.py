@@ -14,6 +14,9 @@ from collections import Counter
 
 from ...api.timers import SCHEDULER_TICK
 from ...records.figures import Figure
+from ...records.measurement import require
+from ...records.measurements.calls import LatencyResult, ProbeServices
+from ...records.record import ABSENT
 from ...stats.periods import timer_period
 from ...stats.summaries import censored, number, rate_number, summary
 from ...text.units import pluralize
@@ -69,7 +72,7 @@ def probe_times(count: int, seconds: float, seed: int) -> list[float]:
     return [(slot + rng.random()) * seconds / count for slot in range(count)]
 
 
-def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
+def measurements(probes: Sequence[Probe]) -> ProbeServices:
     """Summarize the probes' create rate and scheduling latency. The ``latency`` module documents the fields."""
     created = [probe for probe in probes if probe.id]
     waits, placements, unplaced = [], [], []
@@ -87,45 +90,45 @@ def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
     if waits and not unplaced:
         # With 97.5 % confidence, the true maximum wait is at most this factor times the longest wait observed.
         factor = 0.025 ** (-1 / len(waits))
-        value = latency["p99"]["value"] or 0.0
-        latency["p99"].pop("effective", None)
-        latency["p99"] |= number(value, "s", len(waits), value / factor, value * factor)
-    for figure in latency.values():
-        figure["coverage"] = f"probe services, {len(unplaced)} never placed" if unplaced else "probe services"
+        value = latency.p99.value or 0.0
+        latency.p99.effective = ABSENT
+        latency.p99 |= number(value, "s", len(waits), value / factor, value * factor)
+    for figure in latency.statistics.values():
+        figure.coverage = f"probe services, {len(unplaced)} never placed" if unplaced else "probe services"
         # Mark the result incomplete if a probe service was not timed (no poll was answered, or a clock was adjusted).
         if len(waits) < len(created):
-            figure |= {"complete": False, "coverage": f"{len(waits)} of {pluralize(len(created), 'probe')} timed"}
-    return {
-        "sent": len(probes),
-        "created": len(created),
-        "failed": len(probes) - len(created),
-        "errors": most_frequent(Counter(probe.error for probe in probes if not probe.id)),
-        "unplaced": len(unplaced),
-        "create_time": summary([1e3 * (probe.done - probe.sent) for probe in created], "ms"),
-        "create_rate": _create_rate(probes, [probe.done - probe.sent for probe in probes]),
-        "server_create_rate": _create_rate(
+            figure.complete, figure.coverage = False, f"{len(waits)} of {pluralize(len(created), 'probe')} timed"
+    return ProbeServices(
+        sent=len(probes),
+        created=len(created),
+        failed=len(probes) - len(created),
+        errors=most_frequent(Counter(probe.error for probe in probes if not probe.id)),
+        unplaced=len(unplaced),
+        create_time=summary([1e3 * (probe.done - probe.sent) for probe in created], "ms"),
+        create_rate=_create_rate(probes, [probe.done - probe.sent for probe in probes]),
+        server_create_rate=_create_rate(
             probes, [max(1e-6, probe.done - probe.sent - probe.stalled_seconds) for probe in probes]
         ),
-        "scheduling_latency": latency,
-        "scheduler_period": timer_period(
+        scheduling_latency=latency,
+        scheduler_period=timer_period(
             [placed_at for placed_at, _wait in placements], [wait for _at, wait in placements]
         ),
-    }
+    )
 
 
-def add_scheduler_ticks(calls: dict[str, t.Any]) -> dict[str, t.Any]:
+def add_scheduler_ticks(calls: LatencyResult) -> LatencyResult:
     """Add the number of scheduler ticks to the description of the measurement window.
 
     ``calls`` holds the latency measurements, and is modified in place and returned. It is unchanged if the
     scheduler's period is unknown.
     """
-    period = calls["probes"] and calls["probes"]["scheduler_period"]["value"]
-    if period and (window := calls.get("window")):
-        old_coverage = window["sees"]
-        window["sees"] += f", {pluralize(round(window['seconds'] / period), 'scheduler tick')} of {period:.2g} s"
-        for part in (calls, *calls["methods"]):
-            if part["response_time"]["p99"].get("coverage") == old_coverage:
-                part["response_time"]["p99"]["coverage"] = window["sees"]
+    period = calls.probes.scheduler_period.value
+    if period and (window := calls.window):
+        old_coverage = window.sees
+        window.sees += f", {pluralize(round(require(window.seconds) / period), 'scheduler tick')} of {period:.2g} s"
+        for times in (calls.response_time, *(part.response_time for part in calls.methods)):
+            if times.p99.coverage == old_coverage:
+                times.p99.coverage = window.sees
     return calls
 
 
@@ -139,5 +142,5 @@ def _create_rate(probes: Sequence[Probe], times: Sequence[float]) -> Figure:
     ends = itertools.accumulate(time for _probe, time in slots)
     acknowledged = [end for (probe, _time), end in zip(slots, ends, strict=True) if probe.id]
     rate = rate_number(acknowledged, 0.0, "1/s") if acknowledged or not probes else number(0.0, "1/s")
-    rate["n"] = len(probes)
+    rate.n = len(probes)
     return rate

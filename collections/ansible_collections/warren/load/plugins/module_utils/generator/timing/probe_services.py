@@ -22,6 +22,7 @@ from ...api.errors import NotFound, Unreachable, WarrenError, text_of
 from ...api.schema import message
 from ...records import journal
 from ...records.container_ids import ContainerRecorder
+from ...records.measurements import calls
 from ...records.run_names import is_foreign, probe_name, run_id_of_probe
 from ...text.units import pluralize
 from ..checks import lost_writes
@@ -129,7 +130,7 @@ class ProbeServices:
         finally:
             self._closing.set()
 
-    async def finish(self, stalls: Stalls | None = None) -> dict[str, t.Any] | None:
+    async def finish(self, stalls: Stalls | None = None) -> calls.ProbeServices | None:
         """Wait for the last placements, delete the probes, and return their measurements (None if there are none)."""
         if not self._count:
             return None

@@ -28,6 +28,11 @@ import time
 import typing as t
 
 from ...files import write_whole
+from ...records.audit import GeneratorAudit
+from ...records.figures import Figure, Text
+from ...records.measurements.calls import GeneratorCalls
+from ...records.record import ABSENT, NULL, Record
+from ...records.shapes import load
 from ...stats.summaries import latency_summary
 from ..engine import samples
 from ..engine.arrivals import schedule
@@ -76,6 +81,22 @@ POLL_INTERVAL = 0.05  # seconds between checks for an answer from the Ansible co
 GC_PAUSE = 0.25  # seconds between the warm-up and the start, reserved for garbage collection
 
 
+class _Start(Record):
+    start: float  # the Unix time of the first call
+
+
+class _GeneratorStatus(Record):
+    lost: Text = ABSENT  # why its results are missing
+    clock_offset: Figure = ABSENT
+
+
+class ShareResult(Record):
+    """How many calls an additional generator had to send, and how many it sent."""
+
+    calls: int
+    sent: int
+
+
 class Sender:
     """Coordinates this load generator with the others when several generators share one schedule of calls.
 
@@ -88,8 +109,8 @@ class Sender:
         self._generators, self._options, self._reporter = generators, options, reporter
         self.shared = len(generators) > 1
         self.share = ScheduleShare(generator_index, max(1, len(generators)))
-        self.measurements: dict[str, t.Any] = {}  # extra measurements for the phase, set by merge()
-        self._audit: dict[str, t.Any] = {}
+        self.rows: list[GeneratorCalls] = []  # set by merge()
+        self._audit = GeneratorAudit()
         self._lost: list[str] = []
 
     async def warm_up(self, warm_up: WarmUp, manager: str, rate: float, calls: int) -> None:
@@ -101,7 +122,7 @@ class Sender:
         answer = await self._ask_controller(READY, START, "waiting for the other generators", plan=plan)
         if answer is None:
             return
-        start = time.monotonic() + float(answer["start"]) - time.time()
+        start = time.monotonic() + load(_Start, answer).start - time.time()
         self.share = self.share._replace(start=start)
         await self._reporter.pause(start - GC_PAUSE - self._options.warm_up - time.monotonic())
         await warm_up.planned(rate, self.share._replace(start=None), start - GC_PAUSE - time.monotonic())
@@ -133,17 +154,13 @@ class Sender:
         with self.samples(calls) as keep:
             keep(recording)
         outcome = await self._ask_controller(SENT, OUTCOME, "collecting the samples of the other generators") or {}
-        parts, rows = {}, []
+        parts = {}
         for generator_index, name in enumerate(self._generators):
             call_indexes = range(generator_index, len(offsets), self.share.of)
-            status: dict[str, t.Any] = outcome.get(name) or {"lost": self._reporter.stopped()}
-            clock_offset = status.get("clock_offset")
-            row: dict[str, t.Any] = {
-                "name": name,
-                "calls": len(call_indexes),
-                "clock_offset": clock_offset,
-                "lost": None,
-            }
+            status = load(_GeneratorStatus, outcome.get(name) or _GeneratorStatus(lost=self._reporter.stopped()))
+            offset = status.clock_offset
+            row = GeneratorCalls(name=name, calls=len(call_indexes), clock_offset=offset or NULL, lost=None)
+            self.rows.append(row)
             try:
                 part = (
                     self._read_results(generator_index, call_indexes, status)
@@ -152,11 +169,11 @@ class Sender:
                 )
             except ValueError as error:
                 self._lost.append(f"generator {name} was lost with its {len(call_indexes)} calls: {error}")
-                rows.append(row | {"lost": str(error), "sent": 0, "ok": 0, "response_time": None, "audit": None})
+                row.lost, row.sent, row.ok, row.response_time, row.audit = str(error), 0, 0, NULL, NULL
                 continue
             part_calls = part.recording
             part_calls.origin = recording.origin
-            part_calls.clock_error = (clock_offset["high"] - clock_offset["low"]) / 2 if clock_offset else 0.0
+            part_calls.clock_error = ((offset.high or 0.0) - (offset.low or 0.0)) / 2
             await checks.apply(part_calls)
             parts[name] = part
             self._reporter.problems += [f"Generator {name}: {text}" for text in part.problems]
@@ -164,12 +181,9 @@ class Sender:
             times = latency_summary(
                 answered.waits(self._options.timeout), len(part_calls) + len(part_calls.unanswered) - len(answered)
             )
-            rows.append(
-                row | {"sent": len(part_calls), "ok": len(answered), "response_time": times, "audit": part.audit}
-            )
+            row.sent, row.ok, row.response_time, row.audit = len(part_calls), len(answered), times, part.audit
         merged = MergedRecording(list(parts.values()))
-        merged.left_out += sum(row["calls"] for row in rows if row["lost"])
-        self.measurements = {"generators": rows}
+        merged.left_out += sum(row.calls for row in self.rows if row.lost)
         self._audit = merge_audits({name: part.audit for name, part in parts.items()}, self._lost)
         return merged
 
@@ -179,7 +193,7 @@ class Sender:
         Call this after merge().
         """
         if self._audit:
-            self._reporter.audit["generator"] = self._audit
+            self._reporter.audit.generator = self._audit
         if self._lost:
             self._reporter.end_early("; ".join(self._lost))
 
@@ -195,10 +209,10 @@ class Sender:
             table.close()
             self._reporter.problems += [table.error] if table.error else []
 
-    def _read_results(self, generator_index: int, call_indexes: range, status: dict[str, t.Any]) -> GeneratorResults:
+    def _read_results(self, generator_index: int, call_indexes: range, status: _GeneratorStatus) -> GeneratorResults:
         """Read and delete another generator's result file. Raise ValueError with the reason if it is unavailable."""
-        if status.get("lost"):
-            raise ValueError(status["lost"])
+        if status.lost:
+            raise ValueError(status.lost)
         path = self._reporter.work_dir / results_file_name(generator_index)
         try:
             content = path.read_bytes()
@@ -207,7 +221,9 @@ class Sender:
             raise ValueError(f"its samples cannot be read ({error.strerror})") from error
         return unpack(content, call_indexes)
 
-    async def _ask_controller(self, stage: str, file_name: str, text: str, **details: t.Any) -> dict[str, t.Any] | None:
+    async def _ask_controller(
+        self, stage: str, file_name: str, text: str, **details: object
+    ) -> dict[str, object] | None:
         """Wait for the controller's answer in the file ``file_name``. Return it, or None if the phase stops first."""
         path = self._reporter.work_dir / file_name
         path.unlink(missing_ok=True)  # a killed run may have left this file behind
@@ -242,7 +258,7 @@ class Options(CallOptions):
             raise ValueError(f"place: {self.place} is not from 1 to {len(self.generators) - 1}")
 
 
-async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> ShareResult:
     """Send an additional generator's share of the calls, and write the results for the controller to fetch."""
     retries = Retries(reporter)
     manager, client = await retries(lambda: find_manager(cluster, options.manager))
@@ -292,4 +308,4 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         write_whole(path, pack(results))
     except OSError as error:
         raise ValueError(f"{path} cannot be written ({error.strerror}): free up space there") from error
-    return {"calls": count, "sent": len(recording)}
+    return ShareResult(calls=count, sent=len(recording))

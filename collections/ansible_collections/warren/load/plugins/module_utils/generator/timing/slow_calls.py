@@ -21,6 +21,7 @@ from collections import defaultdict
 from ...api.errors import WarrenError
 from ...node.sampler.captures import COST
 from ...records import journal
+from ...records.measurements import calls as results
 from ...stats.quantiles import quantile
 from ..engine.arrivals import RISING, schedule
 from ..engine.calls import open_loop
@@ -87,7 +88,7 @@ async def profile_if_slow(
     timed: Recording,
     rate: float,
     probes: ProbeServices,
-    probe_results: Mapping[str, t.Any] | None,
+    probe_results: results.ProbeServices | None,
     options: CallOptions,
     reporter: Reporter,
 ) -> None:
@@ -122,7 +123,7 @@ async def profile_if_slow(
 
 
 async def profile_probes_if_slow(
-    probes: ProbeServices, probe_results: Mapping[str, t.Any] | None, reporter: Reporter
+    probes: ProbeServices, probe_results: results.ProbeServices | None, reporter: Reporter
 ) -> None:
     """If the probe services violated a limit, create more of them while profiling Warren.
 
@@ -154,7 +155,9 @@ def _exceeded_limit(timed: Recording, calls: PlannedCalls, limits: Mapping[str, 
     return max((limits[name] for name, ms in measured if name in limits and ms >= limits[name]), default=None)
 
 
-def _probe_violations(probe_results: Mapping[str, t.Any] | None, reporter: Reporter) -> tuple[list[str], float | None]:
+def _probe_violations(
+    probe_results: results.ProbeServices | None, reporter: Reporter
+) -> tuple[list[str], float | None]:
     """Check the probe services' measurements against the limits. Return ``(violations, slow create threshold)``.
 
     The violations include "containers" if scheduling was too slow, and "creates" if creates were too slow or failed.
@@ -162,18 +165,15 @@ def _probe_violations(probe_results: Mapping[str, t.Any] | None, reporter: Repor
     """
     if not probe_results:
         return [], None
-    limits, longest_wait, rate = (
-        reporter.limits,
-        probe_results["scheduling_latency"]["p99"]["value"],
-        probe_results["create_rate"]["value"],
-    )
+    limits, rate = reporter.limits, probe_results.create_rate.value
+    longest_wait = probe_results.scheduling_latency.p99.value
     families = (
         ["containers"] if longest_wait is not None and longest_wait >= limits.get("scheduler-latency", math.inf) else []
     )
     min_rate = limits.get("service-creation", 0.0)
     if rate is not None and rate < min_rate and rate < (min_rate := min_rate / _create_concurrency(reporter)):
         return [*families, "creates"], 1 / min_rate
-    if probe_results["failed"] > limits.get("failed-creations", math.inf):
+    if (probe_results.failed or 0) > limits.get("failed-creations", math.inf):
         return [*families, "creates"], math.inf
     return families, None
 

@@ -19,6 +19,7 @@ from collections import Counter
 
 from ...api.client import decode_reply
 from ...api.errors import Unreachable, WarrenError
+from ...records.measurements.calls import Reads
 from ...stats.summaries import latency_summary
 from ..checks.ledger import Ledger
 from ..checks.reply_checks import ReplyChecks
@@ -71,22 +72,22 @@ def needs_more_reads(longest: float, seconds: float, reads: int) -> bool:
     return longest > SLOW_READ and (seconds < MIN_SECONDS or reads < MIN_READS)
 
 
-def summarize(recording: Recording, stalls: Stalls, rate: float, skipped: int = 0) -> dict[str, t.Any]:
+def summarize(recording: Recording, stalls: Stalls, rate: float, skipped: int = 0) -> Reads:
     """Return the counts and latencies of the reads. Failed and skipped reads count as missing latency samples."""
     answered = recording.answered()
     failed = len(recording) - len(answered)
-    return {
-        "calls": len(recording),
-        "ok": len(answered),
-        "errors": most_frequent(Counter(recording.call_errors())),
-        "error_count": failed,
-        "rate_planned": rate,
-        "started": recording.origin,
-        "ended": recording.origin + max(recording.done),
-        "response_time": latency_summary(answered.waits(TIMEOUT), failed + skipped),
-        "server_time": latency_summary(answered.waits(TIMEOUT, stalls.within), failed + skipped),
-        "slowest": slowest_calls(recording, lambda _index: METHOD),
-    }
+    return Reads(
+        calls=len(recording),
+        ok=len(answered),
+        errors=most_frequent(Counter(recording.call_errors())),
+        error_count=failed,
+        rate_planned=rate,
+        started=recording.origin,
+        ended=recording.origin + max(recording.done),
+        response_time=latency_summary(answered.waits(TIMEOUT), failed + skipped),
+        server_time=latency_summary(answered.waits(TIMEOUT, stalls.within), failed + skipped),
+        slowest=slowest_calls(recording, lambda _index: METHOD),
+    )
 
 
 class TimedReads:
@@ -133,7 +134,7 @@ class TimedReads:
             with self._reporter.table(COLUMNS, "reads") as table:
                 calls_into(table, lambda _index: METHOD)(self._recording)
 
-    def measurements(self) -> dict[str, t.Any] | None:
+    def measurements(self) -> Reads | None:
         """Return the reads' measurements, or None if none were sent.
 
         Replies are checked only when the ``async with TimedReads(…)`` block exits.
@@ -142,9 +143,9 @@ class TimedReads:
             return None
         measured = summarize(self._recording, self._audit.stalls, self._rate, self._skipped)
         if Ledger.read(self._reporter.journal.path).faults:
-            for figure in measured["response_time"].values():
-                figure["unjudged"] = "the run injects faults, but the limit is for a run without faults"
-        return measured | {"manager": self._manager, "mix": {METHOD: 1}, "replies": self._checks.summary()}
+            for figure in measured.response_time.statistics.values():
+                figure.unjudged = "the run injects faults, but the limit is for a run without faults"
+        return measured | Reads(manager=self._manager, mix={METHOD: 1}, replies=self._checks.summary())
 
     @contextlib.asynccontextmanager
     async def during(self) -> AsyncIterator[None]:

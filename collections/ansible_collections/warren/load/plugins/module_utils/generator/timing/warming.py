@@ -14,6 +14,7 @@ import math
 import time
 import typing as t
 
+from ...records.measurements.calls import WarmUpCalls
 from ...stats.summaries import summary
 from ..engine.arrivals import RISING, STEPS, schedule
 from ..engine.calls import ALL, ScheduleShare, closed_loop, open_loop
@@ -87,17 +88,14 @@ class WarmUp:
         """Wait for the last warm-up call to finish, and return the recording."""
         return await self._sending if self._sending else Recording()
 
-    async def summarize(self) -> dict[str, t.Any] | None:
-        """Return a summary of the warm-up for the results, or None if there was no warm-up.
-
-        The summary has the duration, the number of calls, the number of errors and the service time.
-        """
+    async def summarize(self) -> WarmUpCalls | None:
+        """Return a summary of the warm-up for the results, or None if there was no warm-up."""
         if self._sending is None:
             return None
         recording = await self._sending
-        return {
-            "seconds": self._options.warm_up,
-            "calls": len(recording),
-            "error_count": recording.failed,
-            "service_time": summary(recording.service_time(), "ms"),
-        }
+        return WarmUpCalls(
+            seconds=self._options.warm_up,
+            calls=len(recording),
+            error_count=recording.failed,
+            service_time=summary(recording.service_time(), "ms"),
+        )

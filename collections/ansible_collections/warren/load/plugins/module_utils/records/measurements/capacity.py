@@ -52,28 +52,33 @@ class NextStep(Record):
     limited_by: Text = ABSENT
 
 
-class SizeRow(Record):
-    """The trial of one load size."""
+class Trial(Record):
+    """What was measured at one load size."""
+
+    started: t.Annotated[float, Doc("Unix seconds")]
+    ended: t.Annotated[float, Doc("Unix seconds")]
+    failures: Sequence[SizeFailure]
+    latency_p50: Milliseconds = ABSENT
+    latency_p99: Milliseconds = ABSENT
+    scheduler_time: Seconds = ABSENT
+    memory: Megabytes = ABSENT
+    cpu: Percent = ABSENT
+    cpu_wait: Percent = ABSENT
+
+
+class SizeRow(Trial):
+    """A load size that the search tried."""
 
     size: t.Annotated[int, Unit("1")]
     nodes: t.Annotated[int, Unit("nodes")]
     services: t.Annotated[int, Unit("services")]
     containers: t.Annotated[int, Unit("containers")]
     recovery: t.Annotated[bool, Doc("Whether it repeats a size that held, after a failure.")]
-    started: t.Annotated[float, Doc("Unix seconds")]
-    ended: t.Annotated[float, Doc("Unix seconds")]
     per_node: ContainerCount = ABSENT
     rate: PerSecond = ABSENT
     commit_rate: PerSecond = ABSENT
-    latency_p50: Milliseconds = ABSENT
-    latency_p99: Milliseconds = ABSENT
     commit_time: Milliseconds = ABSENT
-    scheduler_time: Seconds = ABSENT
     duration: Seconds = ABSENT
-    cpu: Percent = ABSENT
-    cpu_wait: Percent = ABSENT
-    memory: Megabytes = ABSENT
-    failures: Sequence[SizeFailure]
     signs: Sequence[SignRow] = ABSENT
     next_step: NextStep = ABSENT
 

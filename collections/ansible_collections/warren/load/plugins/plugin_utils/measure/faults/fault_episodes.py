@@ -8,9 +8,19 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from ....module_utils.records.measurement import lookup, require, rows_at, text_at, tree_at
+from ....module_utils.records.measurement import require
+from ....module_utils.records.measurements.calls import AroundFault, LatencyResult
+from ....module_utils.records.measurements.faults import (
+    Fault,
+    FaultStepResult,
+    InjectedFaults,
+    ProbeResult,
+    RecoveryResult,
+)
+from ....module_utils.records.measurements.tree import Measurements
+from ....module_utils.records.record import ABSENT
+from ....module_utils.records.shapes import load
 from ....module_utils.records.step import StepRecord
-from ...results.model import Measurements
 from . import fault_figures
 
 Row = Mapping[str, object]
@@ -27,74 +37,79 @@ def measure(
     is reported separately also has its own under `steps`.
     """
 
-    def measurements_of(step: Row) -> Measurements:
-        return tree_at(records.get(str(step["key"]), {}), "measurements")
-
-    rows: list[Measurements] = []
-    combined: Measurements = {}
-    separate_steps: Measurements = {}
-    latency_steps = [measurements_of(step) for step in steps if step["phase"] == "latency"]
+    rows: list[Fault] = []
+    combined = Measurements()
+    separate_steps: dict[str, dict[str, object]] = {}
+    latency_steps = [load(LatencyResult, _measured(records, step)) for step in steps if step["phase"] == "latency"]
     for fault, probe, recovery in zip(
         *([step for step in steps if step["phase"] == name] for name in PHASES), strict=False
     ):
-        injection, polls = measurements_of(fault), measurements_of(probe)
-        target_role = text_at(injection, "role") or role
-        metrics = fault_figures.fault_metrics(
-            rows_at(injection, "rows"), polls, hosts, generator, measurements_of(recovery), target_role
+        injection, polls = (
+            load(FaultStepResult, _measured(records, fault)),
+            load(ProbeResult, _measured(records, probe)),
         )
-        faults = rows_at(metrics, "faults.faults")
-        if "loss" in metrics and (latency := _latency_around(require(faults[0], "start"), [*latency_steps, polls])):
-            metrics["loss"] = tree_at(metrics, "loss") | {"latency": latency}
-        rows += faults
+        recovered = load(RecoveryResult, _measured(records, recovery))
+        metrics = fault_figures.fault_metrics(
+            injection.rows, polls, hosts, generator, recovered, injection.role or role
+        )
+        if metrics.loss and (latency := _latency_around(metrics.faults.faults[0].start, latency_steps, polls)):
+            metrics.loss.latency = latency
+        rows += metrics.faults.faults
         combined |= metrics
         if fault["separate"] and injection:
-            separate_steps[str(fault["key"])] = (
-                injection | metrics | {"probe_step": probe["key"], "recovery_step": recovery["key"]}
+            separate_steps[str(fault["key"])] = injection | FaultStepResult(
+                faults=metrics.faults,
+                failover=metrics.failover or ABSENT,
+                loss=metrics.loss or ABSENT,
+                probe_step=str(probe["key"]),
+                recovery_step=str(recovery["key"]),
             )
-    combined["faults"] = {"count": len(rows), "faults": rows}
-    return combined | ({"steps": separate_steps} if separate_steps else {})
+    return combined | Measurements(faults=InjectedFaults(count=len(rows), faults=rows), steps=separate_steps or ABSENT)
+
+
+def _measured(records: Mapping[str, StepRecord], step: Row) -> dict[str, object]:
+    return records.get(str(step["key"]), StepRecord()).measurements or {}
 
 
 def without_aftermath(steps: Sequence[Row], records: Mapping[str, StepRecord]) -> Mapping[str, StepRecord]:
     """Return the records without what `probe` and `recovery` saw after a final power loss, which has no recovery."""
-    last_key_by_phase = {step["phase"]: str(step["key"]) for step in steps}
-    faults = rows_at(records.get(last_key_by_phase.get("faults", "")), "measurements.rows")
-    if not any(lookup(fault, "evidence.final") for fault in faults):
+    last_steps = {step["phase"]: step for step in steps}
+    if "faults" not in last_steps:
+        return records
+    if not any(fault.proof.final for fault in load(FaultStepResult, _measured(records, last_steps["faults"])).rows):
         return records
     trimmed = dict(records)
-    for key in (last_key_by_phase["probe"], last_key_by_phase["recovery"]):
-        if measurements := tree_at(records.get(key), "measurements"):
-            kept_keys = ("started", "ended", "duration", "canaries")
+    for step in (last_steps["probe"], last_steps["recovery"]):
+        if measurements := _measured(records, step):
+            key, kept_keys = str(step["key"]), ("started", "ended", "duration", "canaries")
             basics = {name: measurements[name] for name in kept_keys if name in measurements}
-            trimmed[key] = records[key] | {"measurements": basics | {"final": True}}
+            trimmed[key] = records[key] | StepRecord(measurements=basics | {"final": True})
     return trimmed
 
 
-def _latency_around(start: float, steps: Sequence[Measurements]) -> Measurements:
+def _latency_around(start: float, latency_steps: Sequence[LatencyResult], polls: ProbeResult) -> AroundFault | None:
     """Return the calls around the fault that began at ``start``, from the first of the steps that has calls in it."""
-    began = max(
-        (
-            window_start
-            for step in steps
-            for window in rows_at(step, "around_faults")
-            if (window_start := require(window, "began")) <= start + 1
-        ),
-        default=None,
-    )
-    for step in steps:
-        for window in rows_at(step, "around_faults"):
-            if window["began"] == began and require(window, "during.calls"):
-                return window | {"method": text_at(step, "method") or POLLED}
-    return {}
+    windows = [(window, step.method or POLLED) for step in latency_steps for window in step.around_faults]
+    windows += [(window, POLLED) for window in polls.around_faults]
+    starts = (require(window.began) for window, _method in windows)
+    began = max((moment for moment in starts if moment <= start + 1), default=None)
+    for window, method in windows:
+        if window.began == began and window.during.calls:
+            return window | AroundFault(method=method)
+    return None
 
 
 def each(measurements: Measurements) -> Iterator[Measurements]:
     """Yield the run's measurements once for each fault step, with that step's in place of the last one's."""
-    steps = tree_at(measurements, "steps")
-    fault_steps = [tree_at(step) for step in steps.values() if "recovery_step" in tree_at(step)]
-    shared = {name: value for name, value in measurements.items() if name not in ("failover", "loss")}
+    shared = Measurements() | measurements
+    fault_steps = [load(FaultStepResult, step) for step in shared.steps.values() if "recovery_step" in step]
     for step in fault_steps:
-        watchers = {name: steps.get(text_at(step, f"{name}_step"), measurements.get(name)) for name in PHASES[1:]}
-        yield shared | {name: step[name] for name in ("faults", "failover", "loss") if name in step} | watchers
+        episode = shared | Measurements(
+            faults=step.faults or ABSENT,
+            probe=load(ProbeResult, shared.steps.get(step.probe_step, shared.probe)),
+            recovery=load(RecoveryResult, shared.steps.get(step.recovery_step, shared.recovery)),
+        )
+        episode.failover, episode.loss = step.failover or ABSENT, step.loss or ABSENT
+        yield episode
     if not fault_steps:
-        yield measurements
+        yield shared

@@ -6,10 +6,11 @@
 from __future__ import annotations
 
 import typing as t
-from collections.abc import Mapping
 
 from ....module_utils.node.faults.fault_kinds import FATAL, RESTARTING
-from ....module_utils.records.measurement import count_at, lookup, rows_at
+from ....module_utils.records.measurements.faults import Fault, HostFault
+from ....module_utils.records.measurements.processes import ProcessRow
+from ....module_utils.records.measurements.tree import Measurements
 
 
 class Exits(t.NamedTuple):
@@ -17,21 +18,22 @@ class Exits(t.NamedTuple):
     ended: bool
 
 
-def stays_down(fault: Mapping[str, object]) -> bool:
+def stays_down(fault: Fault | HostFault) -> bool:
     """Return whether a fault's target has no process after the fault."""
-    return _was_left_dead(fault) or bool(lookup(fault, "evidence.crash"))
+    return _was_left_dead(fault) or bool(fault.proof.crash)
 
 
-def own_exits(process: Mapping[str, object], measurements: object) -> Exits:
+def own_exits(process: ProcessRow, measurements: Measurements) -> Exits:
     """Return the exits in a sampler's row that no fault explains. A restart excuses only the process that it killed."""
-    faults = [fault for fault in rows_at(measurements, "faults.faults") if fault.get("target") == process.get("name")]
+    process, measurements = ProcessRow() | process, Measurements() | measurements
+    faults = [fault for fault in measurements.faults.faults if fault.target == process.name]
     if any(map(_was_left_dead, faults)):
         return Exits(0, False)
-    planned_restarts = sum(fault.get("kind") in RESTARTING for fault in faults)
-    has_ended = bool(process.get("ended")) or any(map(stays_down, faults))
-    return Exits(max(0, (count_at(process, "restarts") or 0) - planned_restarts), has_ended)
+    planned_restarts = sum(fault.kind in RESTARTING for fault in faults)
+    has_ended = process.ended or any(map(stays_down, faults))
+    return Exits(max(0, (process.restarts or 0) - planned_restarts), has_ended)
 
 
-def _was_left_dead(fault: Mapping[str, object]) -> bool:
-    unfinished = fault.get("kind") in RESTARTING and not fault.get("outcome")
-    return fault.get("kind") in FATAL or unfinished or lookup(fault, "evidence.started") is False
+def _was_left_dead(fault: Fault | HostFault) -> bool:
+    unfinished = fault.kind in RESTARTING and not fault.outcome
+    return fault.kind in FATAL or unfinished or fault.proof.started is False

@@ -15,13 +15,23 @@ import typing as t
 from ....module_utils.api.timers import NODE_DOWN_WITHIN
 from ....module_utils.node.faults.fault_kinds import FATAL, UNRESPONSIVE_KINDS
 from ....module_utils.records.figures import Figure
-from ....module_utils.records.measurement import lookup, require, rows_at, text_at, value_at
+from ....module_utils.records.measurement import require
+from ....module_utils.records.measurements.faults import (
+    Failover,
+    Fault,
+    HostFault,
+    InjectedFaults,
+    Loss,
+    OutageRow,
+    ProbeResult,
+    RecoveryResult,
+)
+from ....module_utils.records.measurements.tree import Measurements
+from ....module_utils.records.record import ABSENT, NULL
 from ....module_utils.stats.outages import first_new_leader
 from ....module_utils.stats.summaries import number
-from ...results.model import Measurements
 from ..clocks import Clocks
 from . import fault_restarts
-from .fault_records import Fault, OutagePolls, OutageRecord, Recovery
 
 if t.TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -35,144 +45,132 @@ MAX_OUTAGE_DELAY = 2.0  # an outage is attributed to the loss of a manager only 
 
 
 def to_generator_clock(
-    faults: Sequence[Row], ahead: Mapping[str, tuple[float, float]], controller: tuple[float, float] = (0.0, 0.0)
+    faults: Sequence[HostFault], ahead: Mapping[str, tuple[float, float]], controller: tuple[float, float] = (0.0, 0.0)
 ) -> list[Fault]:
     """Convert the times in the ``fault`` task's results to the generator's clock, and sort the faults by start time."""
-    rows: list[Fault] = []
+    rows = []
     for fault in faults:
-        began = value_at(fault, "began")
-        if began is None:
+        if fault.began is None:
             continue
-        host = text_at(fault, "host")
         # Hosts on the controller's machine share its clock.
-        shift, uncertainty = controller if fault.get("own_clock") is False else ahead.get(host, (0.0, None))
-        never_undone = fault.get("kind") in FATAL or lookup(fault, "evidence.final")
-        ended_at = None if never_undone else value_at(fault, "ended")
-        details = {key: fault.get(key) for key in ("kind", "target", "host", "undone_by", "outcome")}
-        if "evidence" in fault:
-            details |= {"planned": fault.get("seconds"), "evidence": fault["evidence"]}
-        if "error" in fault:
-            details["error"] = fault["error"]
-        times = {
-            "start": round(began - shift, 4),
-            "end": None if ended_at is None else round(ended_at - shift, 4),
-            "uncertainty": None if uncertainty is None else round(uncertainty, 4),
-        }
-        rows.append(t.cast("Fault", details | times))
-    return sorted(rows, key=lambda row: row["start"])
+        shift, uncertainty = controller if fault.own_clock is False else ahead.get(fault.host or "", (0.0, None))
+        ended_at = None if fault.kind in FATAL or fault.proof.final else fault.ended
+        row = Fault(
+            kind=fault.kind,
+            target=fault.target,
+            host=fault.host,
+            undone_by=fault.undone_by,
+            outcome=fault.outcome,
+            planned=ABSENT if fault.evidence is None else fault.seconds,
+            evidence=ABSENT if fault.evidence is None else fault.evidence,
+            error=ABSENT if fault.error is None else fault.error,
+            start=round(fault.began - shift, 4),
+            end=None if ended_at is None else round(ended_at - shift, 4),
+            uncertainty=None if uncertainty is None else round(uncertainty, 4),
+        )
+        rows.append(row)
+    return sorted(rows, key=lambda row: row.start)
 
 
-def failover(fault: Fault, probe: OutagePolls, role: str = "") -> Measurements:
-    """Return ``measurements.failover``: the effects of losing a manager. ``fault`` must be on the generator's clock.
-
-    The result includes these keys. A duration is None if its event never happened.
-
-    ``election``: the time until another manager reported a new leader.
-    ``first_write``: the time until the new leader acknowledged a write.
-    ``write_outage``: the longest outage that the fault caused. If no manager could take over, ``imposed`` is true, and
-    only the time after the end of the fault counts.
-    ``later_outage``: the longest unrelated outage after the fault.
-    ``wrong_target``: 1 if the fault was meant for the leader but missed it, because the leadership had just moved.
-    """
-    old_leader, fault_start = str(fault["target"]), float(fault["start"])
+def failover(fault: Fault, probe: ProbeResult, role: str = "") -> Failover:
+    """Return the effects of losing a manager. ``fault`` must be on the generator's clock."""
+    old_leader, fault_start = fault.target, fault.start
     new_leader = first_new_leader(
-        ((view["time"], view["manager"], view["leader"]) for view in probe["views"]), old_leader, fault_start
+        ((view.time, view.manager, view.leader) for view in probe.views), old_leader, fault_start
     )
-    new_terms = [term for term in probe["terms"] if term["leader"] != old_leader and term["end"] >= fault_start]
-    poll_resolution = float(probe["resolution"]["value"] or 0.0) / 1e3
-    caused_outages, later_outages = _split_outages(fault, probe["writes"]["outages"], poll_resolution)
-    longest = max(caused_outages, key=lambda outage: outage["seconds"], default=None)
-    resolution = poll_resolution if longest is None else float(longest.get("within") or poll_resolution)
-    other_managers = [manager for manager in probe["managers"] if manager["name"] != old_leader]
-    first_write = min((max(term["start"], fault_start) - fault_start for term in new_terms), default=None)
+    new_terms = [term for term in probe.terms if term.leader != old_leader and term.end >= fault_start]
+    poll_resolution = (probe.resolution.value or 0.0) / 1e3
+    caused_outages, later_outages = _split_outages(fault, probe.writes.outages, poll_resolution)
+    longest = max(caused_outages, key=lambda outage: outage.seconds, default=None)
+    resolution = poll_resolution if longest is None else longest.within or poll_resolution
+    other_managers = [manager for manager in probe.managers if manager.name != old_leader]
+    first_write = min((max(term.start, fault_start) - fault_start for term in new_terms), default=None)
     election = None if new_leader is None else new_leader[0] - fault_start
-    outage_seconds = longest["seconds"] if longest else 0.0
+    outage_seconds = longest.seconds if longest else 0.0
     write_outage = number(
         outage_seconds, "s", len(caused_outages), max(0.0, outage_seconds - 2 * resolution), outage_seconds
     )
-    imposed = fault["end"] is not None and not _can_take_over(probe, fault)
+    imposed = fault.end is not None and not _can_take_over(probe, fault)
     if imposed:
         # The start-up of a restarted manager grows with its log, and has an objective of its own.
-        back_at = (fault["end"] or 0.0) + (value_at(fault, "evidence.start_up") or 0.0)
-        overrun = max((outage["start"] + outage["seconds"] - back_at for outage in caused_outages), default=None)
+        back_at = (fault.end or 0.0) + (fault.proof.start_up or 0.0)
+        overrun = max((outage.start + outage.seconds - back_at for outage in caused_outages), default=None)
         # If the manager answered throughout a fault that should have silenced it, the fault proves nothing.
-        had_no_effect = overrun is None and fault["kind"] in UNRESPONSIVE_KINDS
+        had_no_effect = overrun is None and fault.kind in UNRESPONSIVE_KINDS
         write_outage = _duration_with_bounds(
-            None if had_no_effect else max(0.0, overrun or 0.0), resolution, fault.get("uncertainty")
+            None if had_no_effect else max(0.0, overrun or 0.0), resolution, fault.uncertainty
         )
-    return {
-        "imposed": imposed,
-        "was": old_leader,
-        "wrong_target": int(_leader_at(probe, fault_start) not in ("", old_leader)) if role == "leader" else None,
-        "leader": new_leader[1] if new_leader else None,
-        "election": _duration_with_bounds(election, resolution, fault.get("uncertainty")),
-        "first_write": _duration_with_bounds(first_write, resolution, fault.get("uncertainty")),
-        "write_outage": write_outage,
-        "later_outage": number(
-            max((outage["seconds"] for outage in later_outages), default=None), "s", len(later_outages)
-        ),
-        "recovered": all(outage["end"] is not None for outage in probe["writes"]["outages"]),
-        "read_outage": number(
-            max((require(manager, "longest_outage") for manager in other_managers), default=None),
+    return Failover(
+        imposed=imposed,
+        was=old_leader,
+        wrong_target=int(_leader_at(probe, fault_start) not in ("", old_leader)) if role == "leader" else None,
+        leader=new_leader[1] if new_leader else None,
+        election=_duration_with_bounds(election, resolution, fault.uncertainty),
+        first_write=_duration_with_bounds(first_write, resolution, fault.uncertainty),
+        write_outage=write_outage,
+        later_outage=number(max((outage.seconds for outage in later_outages), default=None), "s", len(later_outages)),
+        recovered=all(outage.end is not None for outage in probe.writes.outages),
+        read_outage=number(
+            max((require(manager.longest_outage) for manager in other_managers), default=None),
             "s",
-            sum(manager["outage_count"] for manager in other_managers),
+            sum(manager.outage_count or 0 for manager in other_managers),
         ),
-        "reads": {
-            manager["name"]: number(manager["longest_outage"]["value"], "s", manager["outage_count"])
-            for manager in probe["managers"]
+        reads={
+            manager.name: number(manager.longest_outage.value, "s", manager.outage_count or 0)
+            for manager in probe.managers
         },
-    }
+    )
 
 
-def _can_take_over(probe: OutagePolls, fault: Fault) -> bool:
+def _can_take_over(probe: ProbeResult, fault: Fault) -> bool:
     """Return whether the managers that answered when the fault began are a majority without its target."""
-    fault_start = fault["start"]
+    fault_start = fault.start
     other_managers = [
         manager
-        for manager in probe["managers"]
-        if manager["name"] != fault["target"]
-        and not any(outage["start"] < fault_start and outage["end"] is None for outage in manager["outages"])
+        for manager in probe.managers
+        if manager.name != fault.target
+        and not any(outage.start < fault_start and outage.end is None for outage in manager.outages)
     ]
-    return len(other_managers) > len(probe["managers"]) // 2
+    return len(other_managers) > len(probe.managers) // 2
 
 
 def _split_outages(
-    fault: Fault, outages: Sequence[OutageRecord], resolution: float
-) -> tuple[list[OutageRecord], list[OutageRecord]]:
+    fault: Fault, outages: Sequence[OutageRow], resolution: float
+) -> tuple[list[OutageRow], list[OutageRow]]:
     """Return two lists: the outages that the fault caused, and later outages with another cause.
 
     A fault that makes a manager unresponsive causes an outage immediately or not at all. Only outages that start within
     MAX_OUTAGE_DELAY seconds are therefore attributed to such a fault.
     """
-    fault_start, uncertainty = float(fault["start"]), fault.get("uncertainty")
+    fault_start, uncertainty = fault.start, fault.uncertainty
     earliest_end = fault_start - (UNKNOWN_OFFSET_TOLERANCE if uncertainty is None else uncertainty + resolution)
-    fault_end = float("inf") if fault["end"] is None else fault["end"]
-    latest_start = fault_start + MAX_OUTAGE_DELAY if fault["kind"] in UNRESPONSIVE_KINDS else fault_end
-    candidates = [outage for outage in outages if outage["end"] is None or outage["end"] >= earliest_end]
-    caused_outages = [outage for outage in candidates if outage["start"] <= latest_start]
-    later_outages = [outage for outage in candidates if outage["start"] > latest_start]
+    fault_end = float("inf") if fault.end is None else fault.end
+    latest_start = fault_start + MAX_OUTAGE_DELAY if fault.kind in UNRESPONSIVE_KINDS else fault_end
+    candidates = [outage for outage in outages if outage.end is None or outage.end >= earliest_end]
+    caused_outages = [outage for outage in candidates if outage.start <= latest_start]
+    later_outages = [outage for outage in candidates if outage.start > latest_start]
     return caused_outages, later_outages
 
 
-def _leader_at(probe: OutagePolls, moment: float) -> str:
+def _leader_at(probe: ProbeResult, moment: float) -> str:
     """Return the leader at a given time, or "" if it is unknown.
 
     The answer comes from the most recent evidence: a write that a manager acknowledged, or a manager's report of who
     the leader is.
     """
     claims = [
-        *((min(term["end"], moment), term["leader"]) for term in probe["terms"] if term["start"] <= moment),
-        *((view["time"], view["leader"]) for view in probe["views"] if view["time"] <= moment and view["leader"]),
+        *((min(term.end, moment), term.leader) for term in probe.terms if term.start <= moment),
+        *((view.time, view.leader) for view in probe.views if view.time <= moment and view.leader),
     ]
-    return str(max(claims, default=(0.0, ""))[1])
+    return max(claims, default=(0.0, ""))[1]
 
 
 def fault_metrics(
-    faults: Sequence[Row],
-    probe: Row | None = None,
+    faults: Sequence[HostFault],
+    probe: ProbeResult | None = None,
     hosts: Sequence[Row] = (),
     generator: str = "",
-    recovery: Row | None = None,
+    recovery: RecoveryResult | None = None,
     role: str = "",
 ) -> Measurements:
     """Return the measurements of the injected faults and their effects.
@@ -182,21 +180,21 @@ def fault_metrics(
     """
     clocks = Clocks(hosts, generator)
     rows = to_generator_clock(faults, clocks.offsets, clocks.controller if clocks.controller.correction else (0.0, 0.0))
-    metrics: Measurements = {"faults": {"count": len(rows), "faults": rows}}
-    if any(lookup(row, "evidence.final") for row in rows):
+    metrics = Measurements(faults=InjectedFaults(count=len(rows), faults=rows))
+    if any(row.proof.final for row in rows):
         return metrics
-    polled_managers = [text_at(manager, "name") for manager in rows_at(probe, "managers")]
-    if manager_fault := next((row for row in rows if row["target"] in polled_managers), None):
-        polls = t.cast("OutagePolls", probe)
-        if refined := _refined_start(manager_fault, polls):
-            manager_fault["start"], manager_fault["uncertainty"] = refined
-        metrics["failover"] = failover(manager_fault, polls, role)
+    probe = probe or ProbeResult()
+    polled_managers = [manager.name for manager in probe.managers]
+    if manager_fault := next((row for row in rows if row.target in polled_managers), None):
+        if refined := _refined_start(manager_fault, probe):
+            manager_fault.start, manager_fault.uncertainty = refined
+        metrics.failover = failover(manager_fault, probe, role)
     if rows and recovery:
-        metrics["loss"] = loss(rows, t.cast("Recovery", recovery), polled_managers)
+        metrics.loss = loss(rows, recovery, polled_managers)
     return metrics
 
 
-def loss(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str] = ()) -> Measurements:
+def loss(faults: Sequence[Fault], recovery: RecoveryResult, managers: Sequence[str] = ()) -> Loss:
     """Return ``measurements.loss``: the effects of faults on workers and containers.
 
     The times in ``faults`` must be on the generator's clock.
@@ -210,95 +208,91 @@ def loss(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str] = 
 
     ``returned`` is the time from the end of a pause or cut until the workers that it silenced were back.
     """
-    began = min(float(fault["start"]) for fault in faults)
+    began = min(fault.start for fault in faults)
     down_times: dict[str, float] = {}
-    for change in recovery["changes"]:
-        if change["status"] == "down" and change["time"] >= began:
-            down_times.setdefault(change["node"], change["time"])
-    fault_starts = {str(fault["target"]): float(fault["start"]) for fault in faults}
+    for change in recovery.changes:
+        if change.status == "down" and change.time >= began:
+            down_times.setdefault(change.node, change.time)
+    fault_starts = {fault.target: fault.start for fault in faults}
     detection_times = [down_times[name] - start for name, start in fault_starts.items() if name in down_times]
     detection = max(detection_times, default=min((moment - began for moment in down_times.values()), default=None))
-    resolution = float(recovery["resolution"])
+    resolution = require(recovery.resolution)
     silenced_workers = [
-        str(fault["target"])
+        fault.target
         for fault in faults
-        if fault["kind"] in UNRESPONSIVE_KINDS
-        and fault["target"] not in managers
-        and (fault["end"] is None or fault["end"] - fault["start"] >= NODE_DOWN_WITHIN)
+        if fault.kind in UNRESPONSIVE_KINDS
+        and fault.target not in managers
+        and (fault.end is None or fault.end - fault.start >= NODE_DOWN_WITHIN)
     ]
 
-    def time_until(moment: float | None, n: int) -> Figure:
-        if moment is None or n == 0:
+    def time_until(moment: float | None, n: int | None) -> Figure:
+        if moment is None or not n:
             return number(None, "s", 0)
         seconds = moment - began
         return number(seconds, "s", n, max(0.0, seconds - resolution), seconds)
 
-    return {
-        "targets": list(fault_starts),
-        "workers": recovery["ready_most"],
-        "down": len(down_times),
-        "undetected": sum(name not in down_times for name in silenced_workers) if silenced_workers else None,
-        "ready_end": recovery["ready_end"],
-        "detection": time_until(None if detection is None else detection + began, len(down_times)),
-        "all_down": time_until(max(down_times.values(), default=None), len(down_times)),
-        "touched": recovery["touched"],
-        "replaced": recovery["replaced"],
-        "replacement": time_until(recovery["last_replaced"], recovery["replaced"]),
-        "restored": time_until(recovery["restored_at"], recovery["touched"]),
-        "missing": recovery["expected"] - recovery["running"],
-        "placed_on_lost": recovery["placed_on_lost"],
-        "why": recovery["why"],
-        "bystanders": recovery.get("bystanders"),
-        "latency": None,
-        "restart": fault_restarts.figures(faults, recovery),
-        "returned": _time_to_return(faults, recovery, managers),
-    }
+    return Loss(
+        targets=list(fault_starts),
+        workers=recovery.ready_most,
+        down=len(down_times),
+        undetected=sum(name not in down_times for name in silenced_workers) if silenced_workers else None,
+        ready_end=recovery.ready_end,
+        detection=time_until(None if detection is None else detection + began, len(down_times)),
+        all_down=time_until(max(down_times.values(), default=None), len(down_times)),
+        touched=recovery.touched,
+        replaced=recovery.replaced,
+        replacement=time_until(recovery.last_replaced, recovery.replaced),
+        restored=time_until(recovery.restored_at, recovery.touched),
+        missing=int(require(recovery.expected) - require(recovery.running)),
+        placed_on_lost=recovery.placed_on_lost,
+        why=recovery.why,
+        bystanders=recovery.bystanders,
+        latency=NULL,
+        restart=fault_restarts.figures(faults, recovery) or NULL,
+        returned=_time_to_return(faults, recovery, managers),
+    )
 
 
-def _time_to_return(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str]) -> Figure:
+def _time_to_return(faults: Sequence[Fault], recovery: RecoveryResult, managers: Sequence[str]) -> Figure:
     """Return the longest time from a fault's end until a silenced worker was back; a lower bound if one never was."""
-    return_times, delays, open_delays = recovery.get("back", {}), [], []
+    return_times, delays, open_delays = recovery.back, [], []
     for fault in faults:
-        end = fault["end"]
+        end = fault.end
         # A shorter silence cannot be told from the interval between two heartbeats.
-        if (
-            end is None
-            or fault["kind"] not in UNRESPONSIVE_KINDS
-            or end - fault["start"] < 2 * recovery.get("heartbeat", 0)
-        ):
+        if end is None or fault.kind not in UNRESPONSIVE_KINDS or end - fault.start < 2 * (recovery.heartbeat or 0):
             continue
-        for node in return_times if list(managers) == [fault["target"]] else return_times.keys() & {fault["target"]}:
+        for node in return_times if list(managers) == [fault.target] else return_times.keys() & {fault.target}:
             returned_at = return_times[node]
-            delays.append(max(0.0, (recovery["ended"] if returned_at is None else returned_at) - end))
+            delays.append(max(0.0, (require(recovery.ended) if returned_at is None else returned_at) - end))
             open_delays += delays[-1:] if returned_at is None else []
     if not delays:
         return number(None, "s", 0)
     longest = max(delays)
     if open_delays:
-        return number(longest, "s", len(delays), longest, None) | {"at_least": True}
+        return number(longest, "s", len(delays), longest, None) | Figure(at_least=True)
     return number(longest, "s", len(delays), max(0.0, longest - RETURN_RESOLUTION), longest)
 
 
-def _refined_start(fault: Fault, probe: OutagePolls) -> tuple[float, float] | None:
+def _refined_start(fault: Fault, probe: ProbeResult) -> tuple[float, float] | None:
     """Use the outage polls to estimate more precisely when a fault made a manager unresponsive.
 
     The fault must have started between the manager's last reply and the first poll that it did not answer. Return
     (start, uncertainty), or None if the polls do not improve the estimate.
     """
-    uncertainty = fault["uncertainty"]
-    if fault["kind"] not in UNRESPONSIVE_KINDS or uncertainty == 0.0:
+    uncertainty = fault.uncertainty
+    if fault.kind not in UNRESPONSIVE_KINDS or uncertainty == 0.0:
         return None
-    manager = next(manager for manager in probe["managers"] if manager["name"] == fault["target"])
-    outages = sorted(manager["outages"], key=lambda outage: abs(outage["start"] - fault["start"]))
-    if uncertainty is None and fault["kind"] in FATAL:
-        outages = [outage for outage in outages if outage["end"] is None]  # a killed manager never answers again
+    manager = next(manager for manager in probe.managers if manager.name == fault.target)
+    outages = sorted(manager.outages, key=lambda outage: abs(outage.start - fault.start))
+    if uncertainty is None and fault.kind in FATAL:
+        outages = [outage for outage in outages if outage.end is None]  # a killed manager never answers again
     for outage in outages[:1]:
-        resolution = float(outage.get("within") or require(probe, "resolution") / 1e3)
+        resolution = outage.within or require(probe.resolution) / 1e3
         if uncertainty is None:
-            return outage["start"], round(resolution, 4)
-        low, high = fault["start"] - uncertainty, fault["start"] + uncertainty
-        if low - resolution <= outage["start"] <= high and resolution < uncertainty:
-            return round(max(low, outage["start"]), 4), round(resolution, 4)
+            return outage.start, round(resolution, 4)
+        low, high = fault.start - uncertainty, fault.start + uncertainty
+        if low - resolution <= outage.start <= high and resolution < uncertainty:
+            return round(max(low, outage.start), 4), round(resolution, 4)
     return None
 
 

@@ -14,9 +14,11 @@ from pathlib import Path
 from ....module_utils.generator.checks import write_audit
 from ....module_utils.generator.checks.ledger import Ledger
 from ....module_utils.generator.checks.write_audit import SHOWN
+from ....module_utils.generator.checks.writes import ACKNOWLEDGED, AMBIGUOUS, REFUSED
 from ....module_utils.node.faults.power_cut import LIVE, SURVIVED
+from ....module_utils.records.measurements.faults import AuditWritesResult, Canaries, SurvivingFiles, WriteCounts
+from ....module_utils.records.record import ABSENT
 from ....module_utils.records.run_names import run_id_of_probe
-from ...results.model import Measurements
 
 MIN_ID_LENGTH = 8  # a shorter id, such as a counter, could match any database by chance
 
@@ -24,8 +26,8 @@ MIN_ID_LENGTH = 8  # a shorter id, such as a counter, could match any database b
 class FileCheck(t.NamedTuple):
     """The measurements of the step `audit_writes`, and those of the canaries. See write_check.py."""
 
-    load: Measurements
-    canaries: Measurements
+    load: AuditWritesResult
+    canaries: Canaries
 
 
 def check(folder: Path, events: Sequence[Mapping[str, t.Any]], probe: str, at_risk_since: float) -> FileCheck:
@@ -44,23 +46,25 @@ def check(folder: Path, events: Sequence[Mapping[str, t.Any]], probe: str, at_ri
     lost = {service for service in due if service.id not in surviving_ids}
     tested = bool(lost) or any(canary in due and canary.create.answered >= at_risk_since for canary in canaries)
     shown = sum(service.id in live_ids for service in expected)
-    load_figures: Measurements = {
-        **Counter(service.create.outcome for service in load),
-        "files": {"ids": len(expected), "shown": shown, "tested": tested},
-    }
+    outcomes = Counter(service.create.outcome for service in load)
+    load_figures = AuditWritesResult(
+        acknowledged=outcomes.get(ACKNOWLEDGED, ABSENT),
+        refused=outcomes.get(REFUSED, ABSENT),
+        ambiguous=outcomes.get(AMBIGUOUS, ABSENT),
+        files=SurvivingFiles(ids=len(expected), shown=shown, tested=tested),
+    )
     canary_figures = write_audit.of_canaries(canaries, None)
     if not tested:
         return FileCheck(load_figures, canary_figures)
     lost_canaries = [canary for canary in canaries if canary in lost]
-    canary_figures["lost_by"] = dict(Counter(canary.create.manager for canary in lost_canaries))
-    return FileCheck(
-        load_figures | _losses([service.name for service in load if service in lost]),
-        canary_figures | _losses([canary.name for canary in lost_canaries]),
-    )
+    canary_figures.lost_by = dict(Counter(canary.create.manager for canary in lost_canaries))
+    load_figures.update(_losses([service.name for service in load if service in lost]))
+    canary_figures.update(_losses([canary.name for canary in lost_canaries]))
+    return FileCheck(load_figures, canary_figures)
 
 
-def _losses(names: Sequence[str]) -> Measurements:
-    return {"lost": len(names), "broken": len(names), "examples": {"lost": names[:SHOWN]} if names else {}}
+def _losses(names: Sequence[str]) -> WriteCounts:
+    return WriteCounts(lost=len(names), broken=len(names), examples={"lost": names[:SHOWN]} if names else {})
 
 
 def _ids_in_file(path: Path, ids: Collection[str]) -> set[str]:

@@ -7,15 +7,15 @@ from __future__ import annotations
 
 import typing as t
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from ....module_utils.generator.checks.write_audit import SHOWN
-from ....module_utils.records.measurement import count_at, counts_at, text_at, texts_at, tree_at
-from ...results.model import Measurements
+from ....module_utils.records.figures import Figure
+from ....module_utils.records.measurement import value_of
+from ....module_utils.records.measurements.faults import AuditWritesResult, Canaries, WriteCounts
+from ....module_utils.records.record import ABSENT
 
 WINDOW = 1.0  # a write counts as at risk if it was acknowledged at most this many seconds before the fault
-_DEFECT_COUNTS = ("lost", "undeleted", "doubled", "resurrected", "broken")
-_SENT_COUNTS = ("acknowledged", "refused", "ambiguous", "deletes")
 
 
 class AtRisk(t.NamedTuple):
@@ -23,10 +23,10 @@ class AtRisk(t.NamedTuple):
 
     starts: Sequence[float]  # of its faults
     acknowledged_at: Sequence[float]
-    canaries: Measurements  # see of_canaries() in module_utils/generator/checks/write_audit.py
+    canaries: Canaries
 
 
-def combine(load: Measurements | None, faults: Sequence[AtRisk]) -> Measurements:
+def combine(load: AuditWritesResult | None, faults: Sequence[AtRisk]) -> AuditWritesResult:
     """Add the canaries' defects to ``load``, the result of the step `audit_writes`, or None if there is no such step.
 
     The sum cannot pass unless writes were at risk in every fault, and all were checked.
@@ -37,33 +37,52 @@ def combine(load: Measurements | None, faults: Sequence[AtRisk]) -> Measurements
         for fault in faults
         for start in fault.starts
     ]
-    canaries = _totals(fault_canaries, (*_SENT_COUNTS, *_DEFECT_COUNTS))
-    for name in ("lost_by", "undeleted_by"):
-        canaries[name] = dict(sum((Counter(counts_at(part, name)) for part in fault_canaries), Counter[str]()))
-    combined = {
-        **(load or {}),
-        **_totals([load or {}, *fault_canaries], _DEFECT_COUNTS),
-        "canaries": canaries,
-        "last_second": last_second,
-    }
-    gap = text_at(load, "broken.coverage")
-    if any(part is not None and "broken" not in part for part in (load, *fault_canaries)):
+    canaries = Canaries(
+        deletes=_sum(part.deletes for part in fault_canaries),
+        lost_by=dict(sum((Counter(part.lost_by) for part in fault_canaries), Counter[str]())),
+        undeleted_by=dict(sum((Counter(part.undeleted_by) for part in fault_canaries), Counter[str]())),
+    )
+    canaries.update(totals(fault_canaries))
+    parts: list[WriteCounts] = [*([] if load is None else [load]), *fault_canaries]
+    combined = (load or AuditWritesResult()) | AuditWritesResult(canaries=canaries, last_second=last_second)
+    combined.update(_defects(parts))
+    gap = load.broken.coverage if load and isinstance(load.broken, Figure) else ""
+    if any(part.broken is None for part in parts):
         gap = "not all writes were checked"
     elif not all(last_second):
         gap = "no write was acknowledged in the last second before the fault"
-    if gap and "broken" in combined:
-        combined["broken"] = {"value": combined["broken"], "unit": "writes", "complete": False, "coverage": gap}
+    if gap and (broken := value_of(combined.broken)) is not None:
+        combined.broken = Figure(value=int(broken), unit="writes", complete=False, coverage=gap)
     return combined
 
 
-def met_deletes(check: Measurements) -> bool:
+def met_deletes(check: AuditWritesResult) -> bool:
     """Return whether a delete was acknowledged around a fault, and was then checked."""
-    return bool(count_at(check, "canaries.deletes")) and "undeleted" in tree_at(check, "canaries")
+    return bool(check.canaries.deletes) and check.canaries.undeleted is not None
 
 
-def _totals(parts: Sequence[Measurements], names: Sequence[str]) -> Measurements:
+def totals(parts: Sequence[WriteCounts]) -> WriteCounts:
     """Return the sum of each count that any part has, and the parts' examples."""
-    present_names = (name for name in names if any(name in part for part in parts))
-    kinds = dict.fromkeys(kind for part in parts for kind in tree_at(part, "examples"))
-    examples = {kind: [name for part in parts for name in texts_at(part, f"examples.{kind}")][:SHOWN] for kind in kinds}
-    return {**{name: sum(count_at(part, name) or 0 for part in parts) for name in present_names}, "examples": examples}
+    return WriteCounts(
+        acknowledged=_sum(part.acknowledged for part in parts),
+        refused=_sum(part.refused for part in parts),
+        ambiguous=_sum(part.ambiguous for part in parts),
+    ) | _defects(parts)
+
+
+def _defects(parts: Sequence[WriteCounts]) -> WriteCounts:
+    kinds = dict.fromkeys(kind for part in parts for kind in part.examples)
+    return WriteCounts(
+        lost=_sum(part.lost for part in parts),
+        undeleted=_sum(part.undeleted for part in parts),
+        doubled=_sum(part.doubled for part in parts),
+        resurrected=_sum(part.resurrected for part in parts),
+        broken=_sum(value_of(part.broken) for part in parts),
+        examples={kind: [name for part in parts for name in part.examples.get(kind, ())][:SHOWN] for kind in kinds},
+    )
+
+
+def _sum(counts: Iterable[float | None]) -> int:
+    """Return the sum of the counts that were measured, or ABSENT if none was."""
+    measured = [count for count in counts if count is not None]
+    return int(sum(measured)) if measured else ABSENT

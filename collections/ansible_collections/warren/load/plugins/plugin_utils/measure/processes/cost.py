@@ -15,7 +15,9 @@ from collections.abc import Mapping, Sequence
 
 from ....module_utils.generator.engine.answers import Answers
 from ....module_utils.node.sampler import counters
-from ....module_utils.records.measurement import text_at, tree_at, value_at
+from ....module_utils.records.measurement import text_at, value_at
+from ....module_utils.records.measurements.calls import ReplyTimeline
+from ....module_utils.records.shapes import load
 from ....module_utils.stats.summaries import number
 from ...results.model import Measurements
 
@@ -70,7 +72,7 @@ def cost_per_call(
 
 def _answers(raw_answers: Sequence[object]) -> list[Answers]:
     try:
-        return [Answers(tree_at(answers)) for answers in raw_answers]
+        return [Answers(load(ReplyTimeline, answers)) for answers in raw_answers]
     except (KeyError, TypeError, ValueError):
         raise CostUnavailableError("a step did not record when its calls were answered") from None
 

@@ -11,6 +11,7 @@ import typing as t
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
+from ....module_utils.generator.capacity.fleets import FleetStats
 from ....module_utils.judge.causes import PHASE_FAMILIES
 from ....module_utils.records.measurement import rows_at, texts_at, tree_at, value_at
 from ....module_utils.records.measurements import tree
@@ -117,7 +118,7 @@ def fold(
         "hollow": {name: value for name, value in observations.hollow.items() if name != "rpcs"},
         "rpcs": rpcs.rpc_totals(
             records.values(),
-            observations.hollow,
+            load(FleetStats, observations.hollow).rpcs,
             faults=bool(observations.fault_target),
             strict=not disturbed,
             search="capacity" in results,

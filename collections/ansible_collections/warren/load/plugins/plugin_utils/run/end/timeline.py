@@ -9,8 +9,9 @@ import typing as t
 from collections.abc import Iterator, Mapping, Sequence
 
 from ....module_utils.records.measurement import require, rows_at, text_at, tree_at, value_at
+from ....module_utils.records.measurements.faults import NodeChange
+from ....module_utils.records.measurements.tree import Measurements
 from ...measure.faults import fault_episodes
-from ...measure.faults.fault_records import NodeChange, OutagePolls, Period, Recovery
 from ...phases import PHASES
 from ...results.model import Timeline, TimelineInterval
 
@@ -30,7 +31,7 @@ def timeline(zero: float, faults: Sequence[Row], measured: Row) -> Timeline:
         if of_phase.get(start) is not None:
             row = {"start": of_phase[start], "end": of_phase.get(end)}
             intervals.append(_interval(zero, "phase", phase, None, row))
-    for episode in fault_episodes.each(dict(measured)):
+    for episode in fault_episodes.each(t.cast("Measurements", measured)):
         intervals += _effect_intervals(zero, rows_at(episode, "faults.faults") or faults, episode)
     return {
         "zero": round(zero, 4),
@@ -38,41 +39,37 @@ def timeline(zero: float, faults: Sequence[Row], measured: Row) -> Timeline:
     }
 
 
-def _effect_intervals(run_start: float, faults: Sequence[Row], measured: Row) -> list[TimelineInterval]:
+def _effect_intervals(run_start: float, faults: Sequence[Row], measured: Measurements) -> list[TimelineInterval]:
     """Return the outages, leaders and lost nodes that the steps of one fault saw."""
     intervals = []
-    if "writes" in (polls := t.cast(OutagePolls, tree_at(measured, "probe"))):
-        intervals += [_interval(run_start, "outage", "writes", None, outage) for outage in polls["writes"]["outages"]]
+    if (polls := measured.probe).writes:
+        intervals += [_interval(run_start, "outage", "writes", None, outage) for outage in polls.writes.outages]
         intervals += [
-            _interval(run_start, "outage", "reads", manager["name"], outage)
-            for manager in polls["managers"]
-            for outage in manager["outages"]
+            _interval(run_start, "outage", "reads", manager.name, outage)
+            for manager in polls.managers
+            for outage in manager.outages
         ]
-        intervals += [
-            _interval(run_start, "leader", "acknowledges writes", term["leader"], term) for term in polls["terms"]
-        ]
-    if "changes" in (recovery := t.cast(Recovery, tree_at(measured, "recovery"))):
-        intervals += [
-            _interval(run_start, "node", "down", name, row) for name, row in _down_periods(recovery["changes"])
-        ]
-        if faults and recovery["touched"]:
-            row = {"start": min(require(fault, "start") for fault in faults), "end": recovery["restored_at"]}
+        intervals += [_interval(run_start, "leader", "acknowledges writes", term.leader, term) for term in polls.terms]
+    if recovery := measured.recovery:
+        intervals += [_interval(run_start, "node", "down", name, row) for name, row in _down_periods(recovery.changes)]
+        if faults and recovery.touched:
+            row = {"start": min(require(fault, "start") for fault in faults), "end": recovery.restored_at}
             intervals.append(_interval(run_start, "replicas", "not all run", None, row))
     return intervals
 
 
-def _down_periods(changes: Sequence[NodeChange]) -> Iterator[tuple[str, Period]]:
+def _down_periods(changes: Sequence[NodeChange]) -> Iterator[tuple[str, Row]]:
     """Yield (node name, period) for each time a node was down, in order of recovery.
 
     A period's ``end`` is None if the node never recovered.
     """
     down_since: dict[str, float] = {}
     for change in changes:
-        name = str(change["node"])
-        if change["status"] == "down":
-            down_since.setdefault(name, change["time"])
+        name = str(change.node)
+        if change.status == "down":
+            down_since.setdefault(name, change.time)
         elif name in down_since:
-            yield name, {"start": down_since.pop(name), "end": change["time"]}
+            yield name, {"start": down_since.pop(name), "end": change.time}
     for name, start in down_since.items():
         yield name, {"start": start, "end": None}
 

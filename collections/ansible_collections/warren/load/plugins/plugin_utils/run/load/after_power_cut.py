@@ -17,6 +17,8 @@ from ....module_utils.generator.checks.events import intact
 from ....module_utils.node.faults.fault_kinds import POWER_LOSS
 from ....module_utils.node.processes.loop_disk import DISK
 from ....module_utils.records import journal
+from ....module_utils.records.measurements.faults import HostFault
+from ....module_utils.records.shapes import load
 from ....module_utils.records.unreadable import UnreadableTally
 from ...measure.faults import file_check, write_check
 from ...measure.faults.fault_exits import stays_down
@@ -30,7 +32,7 @@ from ..state import Result, TargetedFault
 def fatal_cut(run: Run) -> TargetedFault | None:
     """Return the power cut that left the cluster without a manager: a final one, or one whose restart failed."""
     for fault in run.state.faults.values():
-        if any(row["kind"] == POWER_LOSS and stays_down(row) for row in fault["rows"]):
+        if any(row["kind"] == POWER_LOSS and stays_down(load(HostFault, row)) for row in fault["rows"]):
             return fault
     return None
 
@@ -45,7 +47,7 @@ def check_files(run: Run, step: Step, cut: TargetedFault) -> Result:
         outcome = file_check.check(_node_dir(run, cut["target"]) / DISK, events, probe_key, since)
     except OSError as error:
         raise StageError(f"The writes cannot be checked: {error.filename}: {error.strerror}.") from error
-    if damage.rows() and not (outcome.load.get("lost") or outcome.canaries.get("lost")):
+    if damage.rows() and not (outcome.load.lost or outcome.canaries.lost):
         raise StageError("The writes cannot be checked, because the run's journal has unreadable records: run again.")
     if "measurements" in (polls := run.state.records.get(probe_key, {})):
         run.state.records[probe_key] = polls | {"measurements": polls["measurements"] | {"canaries": outcome.canaries}}

@@ -15,6 +15,8 @@ import time
 from ....module_utils.generator.engine.fault_marks import HITTING
 from ....module_utils.node.faults.fault_kinds import FATAL, RESTARTING, UNRESPONSIVE_KINDS
 from ....module_utils.records.journal import FAULT_MARKER_PREFIX, FAULT_OVER, FAULT_STAYS
+from ....module_utils.records.measurements.faults import HostFault
+from ....module_utils.records.shapes import load
 from ...measure.faults.fault_exits import stays_down
 from ...phases import phase_of
 from ...phases.recovery import RecoveryPhase
@@ -236,7 +238,7 @@ def finish(run: Run, host: StageHost, step: Step) -> None:
     """Record the faults, and tell the recovery step that no more faults follow and which nodes will stay down."""
     injected = injected_faults(run, step)
     run.state.records[step["key"]] = {"measurements": {"rows": injected, "role": run.fault_of(step)["role"]}}
-    lost = [row["target"] for row in injected if stays_down(row)]
+    lost = [row["target"] for row in injected if stays_down(load(HostFault, row))]
     summary = {"lost": lost, "silent": any(row["kind"] in UNRESPONSIVE_KINDS for row in injected)}
     if still_active(run):
         abort.touch_marker(run, host, f"{run.work_dir}/{FAULT_STAYS}")
@@ -247,7 +249,7 @@ def finish(run: Run, host: StageHost, step: Step) -> None:
 
 def killed(run: Run) -> list[str]:
     """Return the nodes that stay down after their fault."""
-    return [row["target"] for row in injected_faults(run) if stays_down(row)]
+    return [row["target"] for row in injected_faults(run) if stays_down(load(HostFault, row))]
 
 
 def was_attempted(run: Run) -> bool:

@@ -12,6 +12,9 @@ import typing as t
 
 from ....api.cluster import ENQUEUE_SLACK, ENQUEUE_TIMEOUT
 from ....api.schema import message
+from ....records.figures import Figure
+from ....records.measurement import require
+from ....records.measurements.faults import AuditWritesResult
 from ....records.run_names import run_id_of, run_id_of_failing
 from ....records.unreadable import UnreadableTally
 from ...checks import write_audit
@@ -42,7 +45,7 @@ class Options:
         check_run_id(self.run_id)
 
 
-async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> AuditWritesResult:
     """Compare the journal with the leader's service list. Return the ``audit_writes`` module's measurements."""
     damaged = UnreadableTally()
     ledger = Ledger(read_intact(reporter.run_dir / "journal.jsonl", damaged))
@@ -73,14 +76,15 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     listed = [(service.name, service.id) for service in services if is_of_load(service.name)]
     outcome = write_audit.compare(journaled, listed, SETTLE_SECONDS)
     reporter.problems.extend(write_audit.sentences(outcome))
-    measured = {"manager": answer.manager, "listed": len(services), **write_audit.measurements(outcome)}
-    verdict = "all as acknowledged" if outcome.kept else f"{measured['broken']} are not as acknowledged"
+    measured = AuditWritesResult(manager=answer.manager, listed=len(services))
+    measured |= write_audit.measurements(outcome)
+    verdict = "all as acknowledged" if outcome.kept else f"{measured.broken} are not as acknowledged"
     reporter.progress(
         len(journaled), len(journaled), "writes", f"{len(journaled)} creates checked, {verdict}", now=True
     )
     if damaged.rows():
         # An unreadable journal line may have recorded a create that was later lost, so mark the count as incomplete.
-        broken = {"value": measured["broken"], "unit": "creations", "low": None, "high": None, "n": 1}
-        measured["broken"] = broken | {"coverage": "unreadable records in the run's journal", "complete": False}
-        measured["unreadable"] = damaged.rows()
+        broken = Figure(value=int(require(measured.broken)), unit="creations", low=None, high=None, n=1)
+        measured.broken = broken | Figure(coverage="unreadable records in the run's journal", complete=False)
+        measured.unreadable = damaged.rows()
     return measured

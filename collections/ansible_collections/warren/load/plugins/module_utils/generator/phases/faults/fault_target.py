@@ -193,8 +193,8 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
         "targets": choice.targets,
         "notes": choice.notes,
         "leader": view.leader,
-        "voters": view.voters,
-        "workers_ready": view.workers_ready,
+        "voters": list(view.voters),
+        "workers_ready": list(view.workers_ready),
         "held": {row.name: row.held for row in view.node_list if row.name in choice.targets},
     }
 

@@ -27,6 +27,15 @@ from ....api.client import decode_reply
 from ....api.errors import DeadlineExceeded, Unreachable, WarrenError
 from ....api.lean_client import LeanClient
 from ....records import defaults
+from ....records.measurements.faults import (
+    LeaderTerm,
+    LeaderView,
+    OutageRow,
+    Outages,
+    PolledManager,
+    PolledWrites,
+    ProbeResult,
+)
 from ....stats.outages import outages, resolution, terms, timing_uncertainty
 from ....stats.summaries import number, summary
 from ....text.units import pluralize
@@ -44,7 +53,7 @@ from ...timing.methods import requests
 from .writes_at_risk import WritesAtRisk
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Container
+    from collections.abc import Awaitable, Callable, Container
 
     from ....api.channel import Resolved
     from ....api.cluster import Cluster, Manager
@@ -110,7 +119,7 @@ class ManagerConnection:
         self._client_args = (manager.api_address, resolved, dialect)
         self._call_timeout = timeout
         self._client: LeanClient | None = None
-        self._senders: dict[str, t.Any] = {}
+        self._senders: dict[str, Callable[[bytes], Awaitable[bytes]]] = {}
         self._last_error = f"no connection to {manager.api_address} yet"
         self._opening: asyncio.Task[None] | None = None
 
@@ -134,7 +143,7 @@ class ManagerConnection:
         if client is None:
             raise Unreachable(self._last_error, method=method, sent=False)
         try:
-            return t.cast("bytes", await self._senders[method](request))
+            return await self._senders[method](request)
         except (Unreachable, DeadlineExceeded) as error:
             # A write may time out for lack of a quorum, but a read that times out means that the connection is dead.
             # UNAVAILABLE on an open connection is the manager's own answer.
@@ -209,7 +218,7 @@ class LeaderTracker:
         return leader != manager and (not leader or leader in self._last_leader)
 
 
-async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> ProbeResult:
     """Poll the managers until the phase ends, and return the ``probe`` module's measurements."""
     for name in await _unreachable_managers(cluster, reporter):
         reporter.problems.append(f"{name} did not answer when the polls began, so it was not polled")
@@ -217,13 +226,13 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         return await _poll(cluster, options, reporter, lambda: False)
     async with writes.around_faults():
         measured = await _poll(cluster, options, reporter, writes.is_sending)
-    reporter.returned["_acknowledged_at"] = writes.acknowledgement_times()
-    return measured | {"canaries": await writes.check()}
+    reporter.returned._acknowledged_at = writes.acknowledgement_times()
+    return measured | ProbeResult(canaries=await writes.check())
 
 
 async def _poll(
     cluster: Cluster, options: Options, reporter: Reporter, sending_canaries: Callable[[], bool]
-) -> dict[str, t.Any]:
+) -> ProbeResult:
     managers = [manager for name, manager in cluster.managers.items() if name in cluster.resolved]
     leaders = LeaderTracker(
         {manager.raft_address: manager.name for manager in cluster.managers.values() if manager.raft_address}
@@ -284,10 +293,12 @@ async def _poll(
             )
     if reporter.stopped():
         reporter.end_early()
-    reporter.audit = {"generator": audit.report(recording.own_lag(), options.shares_host_with)}
+    reporter.audit.generator = audit.report(recording.own_lag(), options.shares_host_with)
     reads = recording.only(lambda index: streams[index % stream_count][1] == READ)
     fault_periods = around_faults(reads, read_episodes(reporter.run_dir))
-    return _measurements(recording, streams, leaders, options, began, replaced) | {"around_faults": fault_periods}
+    return _measurements(recording, streams, leaders, options, began, replaced) | ProbeResult(
+        around_faults=fault_periods
+    )
 
 
 async def _unreachable_managers(cluster: Cluster, reporter: Reporter) -> list[str]:
@@ -309,7 +320,7 @@ def _measurements(
     options: Options,
     began: float,
     replaced: Container[int] = (),
-) -> dict[str, t.Any]:
+) -> ProbeResult:
     stream_count = len(streams)
     until = max(recording.sent, default=0.0)
     parts = {stream: recording.only(lambda index, n=n: index % stream_count == n) for n, stream in enumerate(streams)}  # type: ignore[misc]
@@ -327,7 +338,7 @@ def _measurements(
         if not leaders.followed(name, done_at)
     ]
 
-    def summarize_outages(answer_times: list[float], streams_sent: list[list[float]]) -> dict[str, t.Any]:
+    def summarize_outages(answer_times: list[float], streams_sent: list[list[float]]) -> Outages:
         """Summarize the outages. Ignore an outage if the load generator was stalled for most of it.
 
         The exception is an outage that never ended and was polled for more than ``least_outage`` seconds. Ignoring it
@@ -345,69 +356,69 @@ def _measurements(
         ]
         longest, uncertainty = max(counted, key=lambda entry: entry[0].seconds(until), default=(None, poll_resolution))
         seconds = longest.seconds(until) if longest else 0.0
-        return {
-            "outages": [
-                {
-                    "start": _round_time(began + outage.start),
-                    "end": None if outage.end is None else _round_time(began + outage.end),
-                    "seconds": round(outage.seconds(until), 3),
-                    "within": round(uncertainty, 3),
-                }
+        return Outages(
+            outages=[
+                OutageRow(
+                    start=_round_time(began + outage.start),
+                    end=None if outage.end is None else _round_time(began + outage.end),
+                    seconds=round(outage.seconds(until), 3),
+                    within=round(uncertainty, 3),
+                )
                 for outage, uncertainty in counted[:MAX_RESULT_ROWS]
             ],
-            "outage_count": len(counted),
-            "longest_outage": number(
+            outage_count=len(counted),
+            longest_outage=number(
                 seconds,
                 "s",
                 len(counted),
                 max(0.0, seconds - 2 * uncertainty),
                 seconds if longest else options.least_outage,
             ),
-            "recovered": not any(outage.end is None for outage, _within in counted),
-        }
+            recovered=not any(outage.end is None for outage, _within in counted),
+        )
 
     rows = []
     for name in dict.fromkeys(name for name, _method in streams):
         reads = parts[name, READ]
-        rows.append(
-            {
-                "name": name,
-                "probes": len(reads),
-                "answered": len(_success_times(reads)),
-                "errors": most_frequent(Counter(reads.errors()), 5),
-                "writes_acknowledged": sum(manager == name for _done, manager in acknowledged),
-                "service_time": summary(reads.service_time(), "ms"),
-                **summarize_outages(_success_times(reads), [list(reads.sent)]),
-            }
+        row = PolledManager(
+            name=name,
+            probes=len(reads),
+            answered=len(_success_times(reads)),
+            errors=most_frequent(Counter(reads.errors()), 5),
+            writes_acknowledged=sum(manager == name for _done, manager in acknowledged),
+            service_time=summary(reads.service_time(), "ms"),
         )
+        row.update(summarize_outages(_success_times(reads), [list(reads.sent)]))
+        rows.append(row)
     write_errors = Counter[str]()
     for (_name, method), part in parts.items():
         if method == WRITE:
             write_errors.update(part.errors())
-    return {
-        "started": _round_time(began),
-        "ended": _round_time(began + until),
-        "duration": round(until, 3),
-        "rate": options.rate,
-        "least_outage": options.least_outage,
-        "resolution": number(poll_resolution * 1e3, "ms", len(recording)),
-        "unsent": recording.unsent,
-        "writes": {
-            "probes": sum(len(part) for (_name, method), part in parts.items() if method == WRITE),
-            "acknowledged": len(acknowledged),
-            "errors": most_frequent(write_errors, 10),
-            **summarize_outages([done_at for done_at, _name in acknowledged], write_send_times),
-        },
-        "managers": rows,
-        "terms": [
-            {"leader": term.who, "start": _round_time(began + term.start), "end": _round_time(began + term.end)}
+    writes = PolledWrites(
+        probes=sum(len(part) for (_name, method), part in parts.items() if method == WRITE),
+        acknowledged=len(acknowledged),
+        errors=most_frequent(write_errors, 10),
+    )
+    writes.update(summarize_outages([done_at for done_at, _name in acknowledged], write_send_times))
+    return ProbeResult(
+        started=_round_time(began),
+        ended=_round_time(began + until),
+        duration=round(until, 3),
+        rate=options.rate,
+        least_outage=options.least_outage,
+        resolution=number(poll_resolution * 1e3, "ms", len(recording)),
+        unsent=recording.unsent,
+        writes=writes,
+        managers=rows,
+        terms=[
+            LeaderTerm(leader=term.who, start=_round_time(began + term.start), end=_round_time(began + term.end))
             for term in terms(acknowledged)[:MAX_RESULT_ROWS]
         ],
-        "views": [
-            {"time": _round_time(began + moment), "manager": manager, "leader": leader}
+        views=[
+            LeaderView(time=_round_time(began + moment), manager=manager, leader=leader)
             for moment, manager, leader in leaders.changes[:MAX_RESULT_ROWS]
         ],
-    }
+    )
 
 
 def _success_times(part: Recording) -> list[float]:

@@ -24,6 +24,7 @@ from pathlib import Path
 from ....api.errors import WarrenError, is_transient
 from ....api.timers import HEARTBEAT, NODE_DOWN_AFTER, RECONCILER_TICK, SCHEDULER_TICK
 from ....records import defaults, journal
+from ....records.measurements.faults import NodeChange, RecoveryResult
 from ....records.run_names import run_id_of
 from ...checks.events import BACK
 from ...checks.events import HIT as HIT_EVENT
@@ -42,7 +43,7 @@ from ...polling.observing import (
 from ...polling.record_watch import Changes, watched_records
 from ...polling.retries import Retries
 from ..await_pace import Unplaced
-from .restart_watch import CatchUp, RestartWatch, state_of
+from .restart_watch import RestartWatch, state_of
 
 if t.TYPE_CHECKING:
     from ....api.cluster import Cluster
@@ -62,43 +63,6 @@ STALL_TIMEOUT = 60.0  # give up if the containers and ready workers do not chang
 RETURN_TIMEOUT = 90.0  # maximum seconds to wait for the workers' heartbeats after a fault has ended
 RECONNECT_PATIENCE = 5.0  # seconds to spend reconnecting before the markers are checked again
 MAX_STATUS_CHANGES = 200  # maximum number of node status changes in the results
-
-
-class _Effects(t.TypedDict):
-    """The effect of a fault on the workers and containers."""
-
-    expected: int
-    running: int
-    records: int
-    states: dict[str, int]
-    lost: list[str]
-    touched: int
-    replaced: int
-    last_replaced: float | None
-    placed_on_lost: int
-    restored_at: float | None
-    workers: int
-    ready_most: int
-    ready_end: int
-    changes: list[dict[str, float | str]]
-    bystanders: int
-    bystanders_starting: int
-    heartbeat: float
-    back: dict[str, float | None]
-
-
-class Measurements(_Effects):
-    """The result of the phase. The documentation of module recovery describes each field."""
-
-    started: float
-    ended: float
-    duration: float
-    looks: int
-    resolution: float
-    settled: bool
-    why: str
-    restarts: list[CatchUp]
-    unplaced_for: float
 
 
 @dataclasses.dataclass(frozen=True)
@@ -282,7 +246,7 @@ class RecoveryTracker:
         return until
 
 
-async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Measurements:
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> RecoveryResult:
     """Poll until the cluster has recovered or cannot recover. Return the ``recovery`` module's measurements."""
     with contextlib.closing(journal.Journal(Path(options.beside) / "journal.jsonl")) as shared_journal:
         tracker, progress = RecoveryTracker(options.run_id), FaultProgress(load=options.steady)
@@ -292,11 +256,11 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Measure
             changes = Changes(reporter, shared_journal)
             measured = await _Watcher(cluster, options, reporter, changes, tracker, progress, restarts).watch()
         if episode := fault_marks.read_episode(folder):
-            until = time.time() if measured["settled"] else None
+            until = time.time() if measured.settled else None
             # After a short fault, the longest silence may be an ordinary one from before it.
             back_times = {
                 node: None if back_at is None else max(back_at, episode.ended)
-                for node, back_at in measured["back"].items()
+                for node, back_at in measured.back.items()
             }
             # A worker that was spared, or only slowed, may not have been heard from yet when the step ends.
             heard_times = {
@@ -306,7 +270,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Measure
             for node in sorted(episode.nodes & tracker.status.keys()):
                 period = {"since": episode.began, "back": back_times.get(node), "until": until}
                 shared_journal.write(reporter.phase, {"event": HIT_EVENT, "node": node, **period})
-            if measured["settled"]:
+            if measured.settled:
                 (folder / fault_marks.RECOVERED).touch()
         return measured
 
@@ -349,7 +313,7 @@ class _Watcher:
         self._settled = False
         self._give_up_reason: str | None = None
 
-    async def watch(self) -> Measurements:
+    async def watch(self) -> RecoveryResult:
         """Poll until the cluster has recovered, recovery is ruled out, or the phase is stopped."""
         while True:
             poll_started = time.monotonic()
@@ -364,18 +328,17 @@ class _Watcher:
                 break
             interval = max(self._options.interval, POLL_INTERVAL_FACTOR * self._observer.last_time)
             await self._reporter.pause(interval - (time.monotonic() - poll_started))
-        return {
-            "started": round(self._started, 3),
-            "ended": round(time.time(), 3),
-            "duration": time.time() - self._started,
-            "looks": self._poll_count,
-            "resolution": self._longest_gap,
-            "settled": self._settled,
-            "unplaced_for": self._unplaced.seconds,
-            "why": self._give_up_reason or "",
-            "restarts": list(self._restarts.results.values()) if self._restarts else [],
-            **_measurements(self._tracker, self._sizes, self._progress),
-        }
+        return RecoveryResult(
+            started=round(self._started, 3),
+            ended=round(time.time(), 3),
+            duration=time.time() - self._started,
+            looks=self._poll_count,
+            resolution=self._longest_gap,
+            settled=self._settled,
+            unplaced_for=self._unplaced.seconds,
+            why=self._give_up_reason or "",
+            restarts=list(self._restarts.results.values()) if self._restarts else [],
+        ) | _measurements(self._tracker, self._sizes, self._progress)
 
     def _read_markers(self) -> None:
         self._progress.look(self._folder)
@@ -507,7 +470,7 @@ def _expected_sizes(folder: Path, run_id: str) -> Sizes:
     return acknowledged
 
 
-def _measurements(tracker: RecoveryTracker, sizes: Sizes, progress: FaultProgress) -> _Effects:
+def _measurements(tracker: RecoveryTracker, sizes: Sizes, progress: FaultProgress) -> RecoveryResult:
     down_until, needed = tracker.down(progress.lost), _needed_by_slot(sizes, tracker, progress)
     records: dict[Slot, list[ContainerRecord]] = defaultdict(list)
     for record in tracker.ever.values():
@@ -536,28 +499,28 @@ def _measurements(tracker: RecoveryTracker, sizes: Sizes, progress: FaultProgres
         container_id for container_id in tracker.stopped if tracker.ever[container_id].node_id not in progress.hit
     }
     restore_times = [running[slot][needed[slot] - 1] for slot in touched_slots] if all_restored else []
-    return {
-        "expected": sum(needed.values()),
-        "running": sum(min(len(running.get(slot, [])), replicas) for slot, replicas in needed.items()),
-        "records": len(tracker.records),
-        "states": dict(Counter(f"{record.desired_state}/{record.actual_state}" for record in tracker.records.values())),
-        "lost": sorted(progress.lost),
-        "touched": len(touched_slots),
-        "replaced": len(replacement_times),
-        "last_replaced": max(replacement_times, default=None),
-        "placed_on_lost": placed_on_lost,
-        "restored_at": max(restore_times, default=None),
-        "workers": len(tracker.status),
-        "ready_most": tracker.ready_most,
-        "ready_end": len(tracker.ready),
-        "changes": [
-            {"time": round(moment, 3), "node": node, "status": status}
+    return RecoveryResult(
+        expected=sum(needed.values()),
+        running=sum(min(len(running.get(slot, [])), replicas) for slot, replicas in needed.items()),
+        records=len(tracker.records),
+        states=dict(Counter(f"{record.desired_state}/{record.actual_state}" for record in tracker.records.values())),
+        lost=sorted(progress.lost),
+        touched=len(touched_slots),
+        replaced=len(replacement_times),
+        last_replaced=max(replacement_times, default=None),
+        placed_on_lost=placed_on_lost,
+        restored_at=max(restore_times, default=None),
+        workers=len(tracker.status),
+        ready_most=tracker.ready_most,
+        ready_end=len(tracker.ready),
+        changes=[
+            NodeChange(time=round(moment, 3), node=node, status=status)
             for moment, node, status in tracker.changes[:MAX_STATUS_CHANGES]
         ],
-        "bystanders": len(stopped_on_spared_workers & tracker.ran),
-        "bystanders_starting": len(stopped_on_spared_workers - tracker.ran),
-        "heartbeat": round(tracker.regular_heartbeat, 3),
-        "back": {
+        bystanders=len(stopped_on_spared_workers & tracker.ran),
+        bystanders_starting=len(stopped_on_spared_workers - tracker.ran),
+        heartbeat=round(tracker.regular_heartbeat, 3),
+        back={
             node: None if node in progress.lost else back_at for node, back_at in tracker.back(progress.ended).items()
         },
-    }
+    )

@@ -11,6 +11,8 @@ import typing as t
 from collections import Counter
 
 from ....api.errors import WarrenError
+from ....records.figures import Figure
+from ....records.measurements.containers import KillContainersResult, ReportedEnd, UnreplacedContainer
 from ....records.run_names import run_id_of
 from ....stats.summaries import number
 from ....text.units import pluralize
@@ -68,17 +70,18 @@ class ReplacementTracker:
     def unreplaced(self) -> int:
         return len(self._killed) - len(self._replaced_between)
 
-    def missing(self) -> list[dict[str, object]]:
+    def missing(self) -> list[UnreplacedContainer]:
         """Describe the containers that have no replacement."""
         victims = (victim for victim in self._killed if victim["id"] not in self._replaced_between)
         return [
-            {"id": victim["id"], "is_global": victim["is_global"], "signal": victim["signal"]} for victim in victims
+            UnreplacedContainer(id=victim["id"], is_global=victim["is_global"], signal=victim["signal"])
+            for victim in victims
         ]
 
-    def ends(self) -> list[dict[str, str]]:
+    def ends(self) -> list[ReportedEnd]:
         """Describe the containers whose first ended state a poll has seen."""
         return [
-            {"id": victim["id"], "signal": victim["signal"], "state": self._first_end_states[victim["id"]]}
+            ReportedEnd(id=victim["id"], signal=victim["signal"], state=self._first_end_states[victim["id"]])
             for victim in self._killed
             if victim["id"] in self._first_end_states
         ]
@@ -110,7 +113,7 @@ class ReplacementTracker:
             self._states, self.changed_at = states, now
         self.polled_at = now
 
-    def longest_time(self) -> dict[str, object]:
+    def longest_time(self) -> Figure:
         """Return the longest time from a kill to its replacement. It is a lower bound if any is still missing."""
         spans = [
             [
@@ -121,11 +124,11 @@ class ReplacementTracker:
         ]
         low, high = (max(bounds) for bounds in zip(*spans, strict=True))
         if self.unreplaced:
-            return {**number(high, "s", low=low), "n": None, "at_least": True}
-        return {**number(high, "s", low=low, high=high), "n": None}
+            return number(high, "s", low=low) | Figure(n=None, at_least=True)
+        return number(high, "s", low=low, high=high) | Figure(n=None)
 
 
-async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, object]:
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> KillContainersResult:
     """Poll the leader until all killed containers are replaced or progress stops, and return the measurements."""
     leader = Observer(cluster, leader_only=True, time_left=reporter.time_left)
     tracker, retries, changes = ReplacementTracker(options.killed), Retries(reporter), Changes(reporter)
@@ -157,14 +160,14 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             break
         await reporter.pause(max(options.interval, (POLL_INTERVAL_FACTOR - 1) * leader.last_time))
     await baseline.compare(leader, reporter)
-    return {
-        "killed": total,
-        "terminated": next((victim["id"] for victim in options.killed if victim["signal"] == SIGTERM), None),
-        "ends": tracker.ends(),
-        "missing": tracker.missing(),
-        "unreplaced": tracker.unreplaced,
-        "still_running": tracker.still_running,
-        "time": tracker.longest_time(),
-        "started": options.since,
-        "duration": time.time() - options.since,
-    }
+    return KillContainersResult(
+        killed=total,
+        terminated=next((victim["id"] for victim in options.killed if victim["signal"] == SIGTERM), None),
+        ends=tracker.ends(),
+        missing=tracker.missing(),
+        unreplaced=tracker.unreplaced,
+        still_running=tracker.still_running,
+        time=tracker.longest_time(),
+        started=options.since,
+        duration=time.time() - options.since,
+    )

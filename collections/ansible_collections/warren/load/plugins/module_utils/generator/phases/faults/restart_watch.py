@@ -20,6 +20,7 @@ from ....api.client import Client
 from ....api.errors import NotLeader, WarrenError
 from ....records import journal
 from ....records.journal import FAULT_OVER
+from ....records.measurements.faults import CatchUp, LaggingRecord
 from ....records.run_names import run_id_of
 from ...engine import fault_marks
 from ...polling.observing import LEADER_PATIENCE, is_active
@@ -58,26 +59,6 @@ class Version(t.NamedTuple):
 
 
 State = dict[NamedRecordKey, Version]
-
-
-class LaggingRecord(t.TypedDict):
-    kind: str
-    id: str
-    name: str
-    outdated: bool  # whether the manager has another version of the record
-
-
-class CatchUp(t.TypedDict):
-    """What the polls saw of one manager. Times are Unix times."""
-
-    manager: str
-    result: t.Literal["served", "failed", "refuses reads", "undecided"]
-    behind_at: float | None  # the start of the last poll that did not get the whole state
-    served_at: float | None
-    records: int
-    lacking: int | None  # None if it never answered
-    example: LaggingRecord | None
-    error: str  # of the last poll
 
 
 def state_of(
@@ -170,32 +151,26 @@ class RestartWatch:
             try:
                 served, answered_at = await self._read(name), time.time()
             except WarrenError as error:
-                catch_up["error"], refuses_reads, answered_at = str(error), isinstance(error, NotLeader), asked_at
+                catch_up.error, refuses_reads, answered_at = str(error), isinstance(error, NotLeader), asked_at
             else:
                 required = await self._still_required(name, required)
                 lacking = [
                     key for key, version in required.items() if not (key in served and served[key].covers(version))
                 ]
-                catch_up.update(
-                    {
-                        "records": len(required),
-                        "lacking": len(lacking),
-                        "example": _example(lacking, served),
-                        "error": "",
-                    }
-                )
+                catch_up.records, catch_up.lacking = len(required), len(lacking)
+                catch_up.example, catch_up.error = _example(lacking, served), ""
                 if not lacking:
                     if required:  # or else nothing could have been missing
-                        catch_up["result"], catch_up["served_at"] = "served", answered_at
+                        catch_up.result, catch_up.served_at = "served", answered_at
                     return
                 if len(lacking) < fewest_lacking:
                     fewest_lacking, progressed_at = len(lacking), answered_at
-            catch_up["behind_at"], episode = asked_at, fault_marks.read_episode(self._folder)
+            catch_up.behind_at, episode = asked_at, fault_marks.read_episode(self._folder)
             if episode and name in episode.lost:  # the fault's evidence says why it has no process
                 return
             if episode and asked_at - max(episode.ended, progressed_at) >= STALL_TIMEOUT:
                 by_design = refuses_reads and required is None and len(self._cluster.managers) > 1
-                catch_up["result"] = "refuses reads" if by_design else "failed"
+                catch_up.result = "refuses reads" if by_design else "failed"
                 return
             await asyncio.sleep(max(POLL_INTERVAL, PAUSE_FACTOR * (answered_at - asked_at)))
 

@@ -21,6 +21,7 @@ from ....api.client import decode_reply
 from ....api.errors import WarrenError, from_rpc
 from ....records import journal
 from ....records.journal import FAULT_OVER
+from ....records.measurements.faults import Canaries
 from ....records.run_names import new_canary_name
 from ...checks import canaries, write_audit
 from ...checks.canaries import MAX_AT_RISK
@@ -198,7 +199,7 @@ class WritesAtRisk:
         writes = (write for canary in self._writer.ledger.by_name.values() for write in canary.writes)
         return [round(write.answered, 4) for write in writes if write.outcome == ACKNOWLEDGED]
 
-    async def check(self) -> dict[str, object]:
+    async def check(self) -> Canaries:
         """Compare the writes with the leader's list, and delete the canaries. Return the counts.
 
         The counts omit ``broken`` if no leader could be reached. The cleanup then deletes the canaries.
@@ -222,7 +223,7 @@ class WritesAtRisk:
         await canaries.remove(cluster, self._run_id, reporter, names_by_id)
         return self._measurements(names_by_id)
 
-    def _measurements(self, names_by_id: dict[str, str] | None) -> dict[str, object]:
+    def _measurements(self, names_by_id: dict[str, str] | None) -> Canaries:
         by_name = self._writer.ledger.by_name
         if names_by_id is None:
             return write_audit.of_canaries(by_name.values(), None)

@@ -17,6 +17,10 @@ from ansible_collections.warren.load.plugins.module_utils.generator.capacity.ans
 from ansible_collections.warren.load.plugins.module_utils.generator.capacity.options import Options
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.judge.rows import load_rows
+from ansible_collections.warren.load.plugins.module_utils.records import shapes
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.capacity import CapacityResult
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.resources import Resources
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
 from ansible_collections.warren.load.plugins.plugin_utils.display.blocks import Fact
 from ansible_collections.warren.load.plugins.plugin_utils.phases import capacity
 from ansible_collections.warren.load.plugins.plugin_utils.plan.scenario_files import ScenarioError
@@ -42,7 +46,15 @@ def size(services, *failures, **more):
 
 def answer(*sizes, **more):
     search = {"dimension": "services", "sizes": list(sizes), "max_size": 20000, "ended": "", "predict": None}
-    return add_conclusions(search | {"memory_limit": 512.0} | more)
+    return add_conclusions(shapes.load(CapacityResult, search | {"memory_limit": 512.0} | more))
+
+
+def tree(measurements):
+    return shapes.load(Measurements, measurements)
+
+
+def with_readings(measurements, resources, uncertainties):
+    return capacity.add_sampler_readings(tree(measurements), shapes.load(Resources, resources), uncertainties)
 
 
 def verdicts(found):
@@ -233,7 +245,7 @@ def test_the_report_names_what_grows_faster_and_extrapolates():
     assert found["prediction"]["memory"]["value"] == pytest.approx(230)  # without the size after the overload
     facts = {
         fact.name: fact.text
-        for fact in capacity.Capacity.sections["capacity"]({"measurements": {"capacity": found}})
+        for fact in capacity.Capacity.sections["capacity"]({"measurements": tree({"capacity": found})})
         if isinstance(fact, Fact)
     }
     assert facts["Faster than linear"].startswith("manager CPU, as size^2 ")
@@ -242,7 +254,7 @@ def test_the_report_names_what_grows_faster_and_extrapolates():
 
 
 def test_four_charts_against_size(tmp_path):
-    found = charts({"measurements": {"capacity": grown(predict=1000)}, "run": {}}, tmp_path)
+    found = charts({"measurements": tree({"capacity": grown(predict=1000)}), "run": {}}, tmp_path)
     titles = [chart.title.removesuffix(" against size") for chart in found]
     assert titles == ["Latency", "Scheduler time", "Manager memory", "Manager CPU"]
     assert [trace["name"] for trace in found[2].figure["data"]] == ["peak", "fit", "95 % interval", "extrapolated"]
@@ -251,9 +263,7 @@ def test_four_charts_against_size(tmp_path):
 @pytest.mark.parametrize(("waited_ms", "gave_out"), [(400, "warren"), (30_000, "hollow-workers")])
 def test_starved_hollow_workers_on_another_host_are_named(waited_ms, gave_out):
     fleet = {"name": "hollow-workers", "host": "h", "cpu_wait": f"190:0 230:{waited_ms}"}
-    measured = capacity.add_sampler_readings(
-        {"capacity": answer(size(100), size(200, HEARTBEAT))}, {"others": [fleet]}, {}
-    )
+    measured = with_readings({"capacity": answer(size(100), size(200, HEARTBEAT))}, {"others": [fleet]}, {})
     assert measured["capacity"]["gave_out"] == gave_out
 
 
@@ -264,7 +274,7 @@ def test_samplers_supply_the_figures_of_a_manager_on_another_host():
     series = {"rss": f"1101:{100 << 20} 1201:{600 << 20}", "cpu": "1101:1 1111:3 1201:5 1211:10"}
     manager = {"name": "m", "host": "h", "counters": series, "cpu_wait": "1090:0 1130:400 1190:400 1230:400"}
     peak = {"manager_rss_max": {"value": 600}}
-    measured = capacity.add_sampler_readings(
+    measured = with_readings(
         {"capacity": search, "resources": peak}, {"managers": converted_rows([manager], 1000)}, {"h": 0.1}
     )
     found = measured["capacity"]
@@ -276,7 +286,7 @@ def test_samplers_supply_the_figures_of_a_manager_on_another_host():
 def test_the_report_compares_the_raft_commits_at_both_ends_of_the_bracket():
     series = {"commits": "101:0 111:800 201:5000 211:5900", "commit_time": "101:0 111:16 201:100 211:1450"}
     search = {"capacity": answer(size(50), size(100), size(200, HEARTBEAT))}
-    measured = capacity.add_sampler_readings(search, {"managers": [{"name": "m", "host": "h", "counters": series}]}, {})
+    measured = with_readings(search, {"managers": [{"name": "m", "host": "h", "counters": series}]}, {})
     assert "commit_time" not in measured["capacity"]["sizes"][0]
     facts = capacity.Capacity.sections["capacity"]({"measurements": measured})
     (commits,) = (fact.text for fact in facts if isinstance(fact, Fact) and fact.name == "Raft commits")
@@ -318,7 +328,7 @@ def test_real_workers_logs_show_late_heartbeats(logged, summary):
         {"name": f"w{n}", "host": "h", "counters": {"heartbeats_failed": series}} for n, series in enumerate(logged)
     ]
     search = {"capacity": answer(size(100), size(200), size(300))}
-    measured = capacity.add_sampler_readings(search, {"workers": converted_rows(workers, 1000)}, {"h": 0.1})
+    measured = with_readings(search, {"workers": converted_rows(workers, 1000)}, {"h": 0.1})
     assert measured["capacity"]["summary"] == summary
 
 
@@ -334,7 +344,7 @@ def test_real_workers_logs_show_late_heartbeats(logged, summary):
 )
 def test_an_undecided_search_is_told_what_would_let_it_go_on(search, advice):
     usual = {"holds": 400, "fails_at": 600, "max_size": 800, "budget": 900}
-    assert capacity.undecided_advice({"capacity": usual | search}).endswith(advice)
+    assert capacity.undecided_advice(tree({"capacity": usual | search})).endswith(advice)
 
 
 @pytest.mark.parametrize(
@@ -351,7 +361,7 @@ def test_a_search_without_room_is_refused(tmp_path, settings, refusal):
 
 def test_the_section_has_further_evidence_and_an_early_end():
     search = answer(size(400), size(480, SLOW, HEARTBEAT), ended="the budget was used up")
-    entries = capacity._section({"measurements": {"capacity": search}})
+    entries = capacity._section({"measurements": tree({"capacity": search})})
     shown = {entry.name: entry.text for entry in entries if isinstance(entry, Fact)}
     assert (shown["Also at that size"], shown["Search ended early"]) == (SLOW["evidence"], "the budget was used up")
 

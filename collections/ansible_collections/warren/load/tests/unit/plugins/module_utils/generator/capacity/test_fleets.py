@@ -15,20 +15,24 @@ from ansible_collections.warren.load.plugins.module_utils.generator.capacity.fle
     WorkerProcesses,
     describe_failed_calls,
 )
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 
 
 def stats(seconds=0.0, cpu=0.0, missed_by=None, errors=None, **heartbeats):
     counts = {"sent": 0, "failed": 0, "missed": 0, "late": 0}
     return {
-        "one": {
-            "time": time.time() - 10 + seconds,
-            "nodes": 100,
-            "cpu_seconds": cpu,
-            "heartbeats": counts | heartbeats,
-            "polls": counts,
-            "missed_by": {"heartbeats": missed_by or {}, "polls": {}},
-            "errors": errors or {},
-        }
+        "one": load(
+            fleets.FleetStats,
+            {
+                "time": time.time() - 10 + seconds,
+                "nodes": 100,
+                "cpu_seconds": cpu,
+                "heartbeats": counts | heartbeats,
+                "polls": counts,
+                "missed_by": {"heartbeats": missed_by or {}, "polls": {}},
+                "errors": errors or {},
+            },
+        )
     }
 
 

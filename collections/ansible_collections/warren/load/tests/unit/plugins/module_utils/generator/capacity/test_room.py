@@ -18,9 +18,11 @@ from ansible_collections.warren.load.plugins.module_utils.generator.capacity imp
 from ansible_collections.warren.load.plugins.module_utils.generator.capacity import room, trial
 from ansible_collections.warren.load.plugins.module_utils.generator.capacity.answer import bracketing_rows
 from ansible_collections.warren.load.plugins.module_utils.generator.capacity.census import take_census
-from ansible_collections.warren.load.plugins.module_utils.generator.capacity.fleets import time_calls
+from ansible_collections.warren.load.plugins.module_utils.generator.capacity.fleets import FleetStats, time_calls
 from ansible_collections.warren.load.plugins.module_utils.generator.capacity.vitals import ResourceUsage
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.calls import LatencyResult
 from ansible_collections.warren.load.plugins.module_utils.records.run_names import new_run_id
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 from ansible_collections.warren.load.tests.support.searches import objectives
 
@@ -69,22 +71,25 @@ class Model:
         wait = max(self.period, one_pass) + one_pass * random.Random(shape.services).uniform(0, 0.8)
         median = 1.3e3 * one_list * crowding**3
         probes = {"scheduling_latency": {"p99": exact(wait, "s")}, "scheduler_period": exact(self.period, "s")}
-        return {
-            "started": 0,
-            "ended": 20,
-            "errors": {},
-            "replies": {"wrong": 0},
-            "probes": probes | {"failed": 0},
-            "ok": 1000,
-            "calls": 1000,
-            "withheld": 0,
-            "response_time": {"p50": exact(median, "ms"), "p99": exact(6 * median, "ms")},
-        }
+        return load(
+            LatencyResult,
+            {
+                "started": 0,
+                "ended": 20,
+                "errors": {},
+                "replies": {"wrong": 0},
+                "probes": probes | {"failed": 0},
+                "ok": 1000,
+                "calls": 1000,
+                "withheld": 0,
+                "response_time": {"p50": exact(median, "ms"), "p99": exact(6 * median, "ms")},
+            },
+        )
 
     def snapshot(self):
         nodes = (self.shape.nodes if self.shape else self.nodes) - self.real_workers
         calls = {"heartbeats": {"failed": self.missed}, "polls": {"failed": 0}, "rpcs": self.times.counts()}
-        return {"stats.json": {"time": self.clock, "nodes": nodes, **calls}} if nodes else {}
+        return {"stats.json": load(FleetStats, {"time": self.clock, "nodes": nodes, **calls})} if nodes else {}
 
     def manager_usage(self, *_window):
         return ResourceUsage(35 + self.shape.services / 20, 100 * self.cpu, 0.0) if self.sampled else None
@@ -194,6 +199,6 @@ def test_only_the_calls_between_two_snapshots_count():
     times, snapshots = CallTimes(), []
     for moment, beats in ((0, [4000]), (10, [100] * 20)):
         times.add_many("Heartbeat", beats, {})
-        snapshots.append({"stats.json": {"time": moment, "nodes": 10, "rpcs": times.counts()}})
+        snapshots.append({"stats.json": FleetStats(time=moment, nodes=10, rpcs=times.counts())})
     assert time_calls(*snapshots, 10) == pytest.approx((0.2, 0.1), rel=0.05)
     assert time_calls(snapshots[1], snapshots[1], 10) is None

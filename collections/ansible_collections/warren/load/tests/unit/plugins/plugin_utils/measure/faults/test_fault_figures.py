@@ -12,6 +12,12 @@ import jsonschema
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.judge.measurement_schema import MEASUREMENTS
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.faults import (
+    HostFault,
+    ProbeResult,
+    RecoveryResult,
+)
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.plugin_utils.measure.clocks import Clocks
 from ansible_collections.warren.load.plugins.plugin_utils.measure.faults import fault_figures
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.timeline import timeline
@@ -30,21 +36,28 @@ def outage(start, end, until=1060.0):
 
 
 def probe(writes=(), reads=(), terms=(), views=()):
-    return {
-        "started": 1000.0,
-        "ended": 1060.0,
-        "resolution": {"value": 50.0, "unit": "ms"},
-        "writes": {"outages": list(writes)},
-        "managers": [
-            {"name": "manager-2", "outages": list(reads), "outage_count": 0, "longest_outage": {"value": 0.0}}
-        ],
-        "terms": [{"leader": who, "start": start, "end": end} for who, start, end in terms],
-        "views": [{"time": moment, "manager": who, "leader": leader} for moment, who, leader in views],
-    }
+    return load(
+        ProbeResult,
+        {
+            "started": 1000.0,
+            "ended": 1060.0,
+            "resolution": {"value": 50.0, "unit": "ms"},
+            "writes": {"outages": list(writes)},
+            "managers": [
+                {"name": "manager-2", "outages": list(reads), "outage_count": 0, "longest_outage": {"value": 0.0}}
+            ],
+            "terms": [{"leader": who, "start": start, "end": end} for who, start, end in terms],
+            "views": [{"time": moment, "manager": who, "leader": leader} for moment, who, leader in views],
+        },
+    )
+
+
+def metrics(faults, *rest):
+    return fault_figures.fault_metrics([load(HostFault, fault) for fault in faults], *rest)
 
 
 def one_clock(**more):
-    faults = [{**FAULT, "began": 1032.0, "ended": 1052.0, **more}]
+    faults = [load(HostFault, {**FAULT, "began": 1032.0, "ended": 1052.0, **more})]
     return fault_figures.to_generator_clock(faults, Clocks(HOSTS, "gen").offsets)
 
 
@@ -136,7 +149,7 @@ def test_an_outage_of_another_time_is_not_the_faults():
     assert cost["recovered"] is True
     assert fault_figures.failover(fault, probe(writes=[*near, outage(1055.0, None)]))["recovered"] is False
     # What only slows a manager down may be missed at any time that it lasts.
-    slow = {**fault, "kind": "slow_disk", "end": 1050.0}
+    slow = fault | {"kind": "slow_disk", "end": 1050.0}
     assert fault_figures.failover(slow, probe(writes=near))["write_outage"]["value"] == 5.0
 
 
@@ -166,7 +179,7 @@ def test_a_leader_that_nobody_missed():
 
 def test_the_measurements_of_a_run_with_a_fault():
     rows = [{**FAULT, "target": "worker-1", "began": 1031.0}, {**FAULT, "target": "manager-2", "began": 1032.0}]
-    found = fault_figures.fault_metrics(rows, probe(), HOSTS, "gen")
+    found = metrics(rows, probe(), HOSTS, "gen")
     assert found["faults"]["count"] == 2
     assert found["failover"]["was"] == "manager-2"
     for name in ("faults", "failover"):  # objectives can ask for all of it
@@ -174,31 +187,34 @@ def test_the_measurements_of_a_run_with_a_fault():
         assert set(found[name]) <= set(shape.of)
     rows_shape: t.Any = MEASUREMENTS.of["faults"]
     assert set(found["faults"]["faults"][0]) <= set(rows_shape.of["faults"].of.of)
-    assert "failover" not in fault_figures.fault_metrics(rows[:1], probe(), HOSTS, "gen")
-    assert "failover" not in fault_figures.fault_metrics(rows)
+    assert "failover" not in metrics(rows[:1], probe(), HOSTS, "gen")
+    assert "failover" not in metrics(rows)
 
 
 def recovered(**more):
-    return {
-        "changes": [{"time": 1064.5, "node": "worker-1", "status": "down"}],
-        "resolution": 1.0,
-        "ready_most": 2,
-        "ready_end": 1,
-        "touched": 5,
-        "replaced": 15,
-        "last_replaced": 1068.0,
-        "restored_at": 1075.0,
-        "expected": 30,
-        "running": 30,
-        "placed_on_lost": 3,
-        "why": "",
-        **more,
-    }
+    return load(
+        RecoveryResult,
+        {
+            "changes": [{"time": 1064.5, "node": "worker-1", "status": "down"}],
+            "resolution": 1.0,
+            "ready_most": 2,
+            "ready_end": 1,
+            "touched": 5,
+            "replaced": 15,
+            "last_replaced": 1068.0,
+            "restored_at": 1075.0,
+            "expected": 30,
+            "running": 30,
+            "placed_on_lost": 3,
+            "why": "",
+            **more,
+        },
+    )
 
 
 def test_what_a_lost_worker_cost():
     faults = [{**FAULT, "kind": "kill", "target": "worker-1", "host": "gen", "began": 1030.0, "ended": 1031.0}]
-    found = fault_figures.fault_metrics(faults, probe(), HOSTS, "gen", recovered())
+    found = metrics(faults, probe(), HOSTS, "gen", recovered())
     assert found["faults"]["faults"][0]["end"] is None  # to be dead is not undone
     loss = found["loss"]
     shape: t.Any = MEASUREMENTS.of["loss"]
@@ -206,12 +222,10 @@ def test_what_a_lost_worker_cost():
     assert (loss["down"], loss["replaced"], loss["missing"], loss["placed_on_lost"]) == (1, 15, 0, 3)
     assert (loss["detection"]["value"], loss["detection"]["low"]) == (34.5, 33.5)
     assert (loss["replacement"]["value"], loss["restored"]["value"]) == (38.0, 45.0)
-    loss = fault_figures.fault_metrics(faults, None, HOSTS, "gen", recovered(changes=[], replaced=0, restored_at=None))[
-        "loss"
-    ]
+    loss = metrics(faults, None, HOSTS, "gen", recovered(changes=[], replaced=0, restored_at=None))["loss"]
     assert (loss["down"], loss["detection"]["value"], loss["replacement"]["value"]) == (0, None, None)
     assert loss["restored"]["value"] is None
-    assert "loss" not in fault_figures.fault_metrics([], None, HOSTS, "gen", recovered())
+    assert "loss" not in metrics([], None, HOSTS, "gen", recovered())
 
 
 def test_of_several_workers_each_has_its_own_detection():
@@ -223,7 +237,7 @@ def test_of_several_workers_each_has_its_own_detection():
         {"time": 1064.0, "node": "worker-1", "status": "down"},
         {"time": 1089.0, "node": "worker-2", "status": "down"},
     ]
-    loss = fault_figures.fault_metrics(rows, None, HOSTS, "gen", recovered(changes=changes))["loss"]
+    loss = metrics(rows, None, HOSTS, "gen", recovered(changes=changes))["loss"]
     assert loss["detection"]["value"] == 39.0
     assert loss["all_down"]["value"] == 59.0
 
@@ -237,10 +251,10 @@ def test_a_fault_is_known_as_finely_as_its_targets_last_answer():
     """The clocks are known within 0.3 s, the last answer within 0.05 s."""
     rows = [{**FAULT, "kind": "kill", "target": "manager-2", "host": "manager-1", "began": 1032.0, "ended": None}]
     seen = probe(reads=[{**outage(1030.12, None), "within": 0.05}])
-    (fault,) = fault_figures.fault_metrics(rows, seen, HOSTS, "gen")["faults"]["faults"]
+    (fault,) = metrics(rows, seen, HOSTS, "gen")["faults"]["faults"]
     assert (fault["start"], fault["uncertainty"]) == (1030.12, 0.05)
     seen = probe(reads=[{**outage(1040.0, None), "within": 0.05}])  # that was something else
-    (fault,) = fault_figures.fault_metrics(rows, seen, HOSTS, "gen")["faults"]["faults"]
+    (fault,) = metrics(rows, seen, HOSTS, "gen")["faults"]["faults"]
     assert (fault["start"], fault["uncertainty"]) == (1030.0, pytest.approx(0.3))
 
 
@@ -248,12 +262,12 @@ def test_whose_clock_was_not_compared_is_known_by_his_outage():
     """The nearest one; of who is killed, the one that does not end."""
     rows = [{**FAULT, "target": "manager-2", "host": "manager-2", "began": 1030.0, "ended": 1050.0}]
     silent = [outage(1005.0, 1005.3), outage(1029.0, 1049.0), outage(1055.0, None)]
-    (fault,) = fault_figures.fault_metrics(rows, probe(reads=silent), HOSTS, "gen")["faults"]["faults"]
+    (fault,) = metrics(rows, probe(reads=silent), HOSTS, "gen")["faults"]["faults"]
     assert (fault["start"], fault["uncertainty"]) == (1029.0, 0.05)
     rows[0] |= {"kind": "kill"}
-    (fault,) = fault_figures.fault_metrics(rows, probe(reads=silent), HOSTS, "gen")["faults"]["faults"]
+    (fault,) = metrics(rows, probe(reads=silent), HOSTS, "gen")["faults"]["faults"]
     assert (fault["start"], fault["uncertainty"]) == (1055.0, 0.05)
-    (fault,) = fault_figures.fault_metrics(rows, probe(reads=silent[:2]), HOSTS, "gen")["faults"]["faults"]
+    (fault,) = metrics(rows, probe(reads=silent[:2]), HOSTS, "gen")["faults"]["faults"]
     assert (fault["start"], fault["uncertainty"]) == (1030.0, None)
 
 
@@ -269,9 +283,9 @@ def test_whose_clock_was_not_compared_is_known_by_his_outage():
 )
 def test_a_loss_that_nobody_notices(change, undetected):
     rows = [{**FAULT, "kind": "kill", "target": "worker-1", "host": "gen", "began": 1030.0, "ended": None, **change}]
-    found = fault_figures.fault_metrics(rows, probe(), HOSTS, "gen", recovered(changes=[]))
+    found = metrics(rows, probe(), HOSTS, "gen", recovered(changes=[]))
     assert found["loss"]["undetected"] == undetected
-    noticed = fault_figures.fault_metrics(rows, probe(), HOSTS, "gen", recovered())
+    noticed = metrics(rows, probe(), HOSTS, "gen", recovered())
     assert noticed["loss"]["undetected"] == (undetected and 0)
 
 
@@ -290,7 +304,7 @@ def test_all_workers_must_be_back_after_a_fault_on_the_only_manager(second, expe
     recovery = dict.fromkeys(("expected", "running", "touched", "replaced", "ready_most", "ready_end"), 0)
     recovery |= {"changes": [], "last_replaced": None, "restored_at": None, "placed_on_lost": 0, "why": ""}
     recovery |= {"back": {"worker-1": 1051.0, "worker-2": second}, "ended": 1140.0, "resolution": 1.0}
-    found = fault_figures.loss(one_clock(), recovery, ["manager-1"])["returned"]
+    found = fault_figures.loss(one_clock(), load(RecoveryResult, recovery), ["manager-1"])["returned"]
     assert (found["value"], found.get("at_least", False)) == expected
 
 

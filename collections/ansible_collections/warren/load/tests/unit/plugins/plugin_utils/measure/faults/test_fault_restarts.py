@@ -4,6 +4,8 @@
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.judge.causes import Causes, failed_phase
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.crash import crashes
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.failover import failed_restarts
 from ansible_collections.warren.load.plugins.plugin_utils.explain.findings.evidence import Evidence
@@ -20,11 +22,14 @@ CRASH = {"node": "manager-1", "code": 1, "stack": [], "last_lines": ["Error: no 
 def measured(polls=None, restarts=1, ended=False, **evidence):
     fault = {"kind": "restart", "target": "manager-1", "start": 100.0, "end": 120.0, "uncertainty": 0.25}
     fault |= {"outcome": "started", "evidence": {"started": True, "snapshot": True, **evidence}}
-    found = {
-        "faults": {"faults": [fault]},
-        "recovery": {"restarts": [(SERVED if polls is None else polls) | {"manager": "manager-1"}]},
-        "resources": {"managers": [{"name": "manager-1", "restarts": restarts, "ended": ended}]},
-    }
+    found = load(
+        Measurements,
+        {
+            "faults": {"faults": [fault]},
+            "recovery": {"restarts": [(SERVED if polls is None else polls) | {"manager": "manager-1"}]},
+            "resources": {"managers": [{"name": "manager-1", "restarts": restarts, "ended": ended}]},
+        },
+    )
     return found | start_crashes.counted(found, [])
 
 
