@@ -17,9 +17,13 @@ from ansible_collections.warren.load.plugins.module_utils.generator.phases.laten
 from ansible_collections.warren.load.plugins.module_utils.generator.timing.calling import summarize_open_loop
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.cpu_contention import cpu_wait_series
-from ansible_collections.warren.load.plugins.plugin_utils.measure.processes import cpu_waits, process_figures
 from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import latency_plan
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
+from ansible_collections.warren.load.tests.support.process_measures import (
+    disturbance,
+    manager_waits,
+    with_starved_fractions,
+)
 
 from .worlds import RUN_ID, rows
 
@@ -45,10 +49,10 @@ class Host:
         seconds, phase = settings["latency_seconds"], source.uniform(0.0, EVERY)
         stalls = [(phase + EVERY * (number - 1)) for number in range(int(seconds / EVERY) + 3)]
         resources = self._resources(seconds, stalls, source)
-        audit = {"managers": process_figures.disturbance(resources)}
-        measurements = cpu_waits.with_starved_fractions(
+        audit = {"managers": disturbance(resources)}
+        measurements = with_starved_fractions(
             {"latency": self._latency(settings, stalls, source)},
-            cpu_waits.manager_waits(resources, {}),
+            manager_waits(resources, {}),
             busy=bool(audit["managers"]),
         )
         judged = judge(measurements, audit, rows(), scale=scale)

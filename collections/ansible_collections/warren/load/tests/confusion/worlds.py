@@ -40,14 +40,13 @@ from ansible_collections.warren.load.plugins.module_utils.records.shapes import 
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import rate_number, summary
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.findings import find
 from ansible_collections.warren.load.plugins.plugin_utils.measure.containers import probe_figures
-from ansible_collections.warren.load.plugins.plugin_utils.measure.processes.leaks import leaks
-from ansible_collections.warren.load.plugins.plugin_utils.measure.processes.process_figures import merge_sampler_results
 from ansible_collections.warren.load.plugins.plugin_utils.phases.timing import SCAN
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster.topology import SCALES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import latency_plan
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 from ansible_collections.warren.load.tests.support.journals import events_of
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
+from ansible_collections.warren.load.tests.support.process_measures import leaks, merge_sampler_results
 
 from .concurrent_reads import reads
 

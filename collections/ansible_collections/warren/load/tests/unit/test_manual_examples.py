@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.measure.processes impo
 from ansible_collections.warren.load.tests.support.clouds import fake_warren
 from ansible_collections.warren.load.tests.support.documented import DOCS, REPOSITORY, adapted, commands
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
+from ansible_collections.warren.load.tests.support.process_measures import find_waste, with_starved_fractions
 from ansible_collections.warren.load.tests.support.runs import make_run
 
 BUSY = cpu_waits.Waits(" ".join(f"{second}:{400 * second}" for second in range(61)))
@@ -40,7 +41,7 @@ def median(value, low, high):
 
 
 def on_a_busy_host(measurements):
-    return cpu_waits.with_starved_fractions(measurements, {"manager-1": BUSY}, busy=True)
+    return with_starved_fractions(measurements, {"manager-1": BUSY}, busy=True)
 
 
 @pytest.mark.parametrize(("value", "green"), [(90, True), (110, False)])
@@ -87,7 +88,7 @@ def test_a_burst_of_bytes_written():
         name: " ".join(f"{5 + 5 * at}:{total}" for at, total in enumerate(series)) for name, series in totals.items()
     }
     manager = {"name": "manager-1", "kind": "manager", "restarts": 0, "counters": counters, "disk": {"written": 110}}
-    (found,) = waste.find_waste({"managers": [manager]}, {"create": {"first_sent": 5}})
+    (found,) = find_waste({"managers": [manager]}, {"create": {"first_sent": 5}})
     spare = waste.WRITTEN_SLACK >> 20
     excess = found["used"]["value"] - found["allowed"]["value"] + spare
     assert f"the excess of {excess:.0f} MB is more than the spare {spare} MB" in waste._excess_writes.__doc__

@@ -156,3 +156,9 @@ class Footprint(HostReply):
     @property
     def answered(self) -> bool:
         return "rows" in self
+
+
+class FootprintResult(Record):
+    """The result of a step `footprint`."""
+
+    hosts: Sequence[Footprint] = ABSENT

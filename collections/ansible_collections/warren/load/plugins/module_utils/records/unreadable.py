@@ -29,6 +29,9 @@ class Unreadable(Record):
     process: str = ABSENT
     example: str = ABSENT
 
+    def on(self, host: str) -> Unreadable:
+        return self | Unreadable(source=self.source, count=self.count, host=host)
+
 
 class UnreadableTally:
     """Counts unreadable records by source and process, and keeps the first of each as an example."""

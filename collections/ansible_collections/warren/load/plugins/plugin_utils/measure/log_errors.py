@@ -9,13 +9,23 @@ import typing as t
 
 from ...module_utils.api import known_defects as known
 from ...module_utils.node.sampler import error_kinds as kinds
-from ...module_utils.records.measurement import count_at, rows_at, text_at, texts_at, tree_at
+from ...module_utils.records.measurements.containers import KillContainersResult
+from ...module_utils.records.measurements.processes import (
+    ErrorGroup,
+    ProcessLog,
+    ProcessRow,
+)
+from ...module_utils.records.measurements.resources import (
+    Resources,
+)
+from ...module_utils.records.measurements.tree import Measurements
+from ...module_utils.records.record import ABSENT
+from ...module_utils.records.shapes import load
 from .containers.kill_steps import kills
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
 
-    from ..results.model import Measurements
 
 _UNSTARTABLE = "unstartable"
 _DEFECT_BY_KIND = {
@@ -33,67 +43,61 @@ class _Step(t.NamedTuple):
     containers: Collection[str]
 
 
-def attributed(measurements: Measurements, fixed: Collection[str]) -> Measurements:
+def attributed(measurements: Measurements, fixed: Collection[str]) -> Resources:
     """Return ``resources``, in which each group of errors names the ``step`` or ``defect`` that explains it, if any.
 
     A defect explains nothing if it is listed as fixed, or the run found it absent.
     """
+    measurements = load(Measurements, measurements)
     steps = list(_steps(measurements))
-    defect_by_kind = {
-        kind: defect
-        for kind, defect in _DEFECT_BY_KIND.items()
-        if defect not in fixed and text_at(measurements, f"defects.{defect}.state") != known.ABSENT
-    }
+    absent = {defect for defect, row in measurements.defects.items() if row.state == known.ABSENT}
+    defect_by_kind = {kind: defect for kind, defect in _DEFECT_BY_KIND.items() if defect not in {*fixed, *absent}}
 
-    def with_causes(row: Measurements) -> Measurements:
-        sampled = rows_at(row, "log.error_groups")
-        if not sampled:
-            return row
-        merged = _merged([_with_cause(group, steps, defect_by_kind) for group in sampled])
-        return row | {"log": tree_at(row, "log") | {"error_groups": merged}}
+    def with_causes(row: ProcessRow) -> ProcessRow:
+        merged = _merged([_with_cause(group, steps, defect_by_kind) for group in row.log.error_groups])
+        return row | ProcessRow(log=row.log | ProcessLog(error_groups=merged)) if merged else row
 
-    resources = tree_at(measurements, "resources")
-    tables = {name: rows_at(resources, name) for name in ("managers", "workers", "others")}
-    return resources | {name: list(map(with_causes, rows)) for name, rows in tables.items() if rows}
+    resources = measurements.resources
+    return resources | Resources(
+        managers=list(map(with_causes, resources.managers)) or ABSENT,
+        workers=list(map(with_causes, resources.workers)) or ABSENT,
+        others=list(map(with_causes, resources.others)) or ABSENT,
+    )
 
 
-def groups(row: Measurements) -> list[Measurements]:
+def groups(row: ProcessRow) -> Sequence[ErrorGroup]:
     """Return the groups of a process's errors, in the order of their first lines."""
-    ungrouped: Measurements = {
-        "kind": "",
-        "count": count_at(row, "log.error"),
-        "first": text_at(row, "log.first_error"),
-    }
-    return rows_at(row, "log.error_groups") or [ungrouped]
+    row = load(ProcessRow, row)
+    return row.log.error_groups or [ErrorGroup(kind="", count=row.log.error, first=row.log.first_error or "")]
 
 
-def first_unexplained(row: Measurements) -> str:
+def first_unexplained(row: ProcessRow) -> str:
     """Return a process's first error that no step or known defect explains, or ""."""
-    return next((text_at(group, "first") for group in groups(row) if group.keys().isdisjoint(("step", "defect"))), "")
+    return next((group.first for group in groups(row) if not (group.step or group.defect)), "")
 
 
 def _steps(measurements: Measurements) -> Iterator[_Step]:
     for key, step in kills(measurements).items():
-        victims = (*rows_at(step, "ends"), *rows_at(step, "missing"))
-        yield _Step(key, (kinds.EXITED,), {text_at(victim, "id") for victim in victims})
+        step = load(KillContainersResult, step)
+        victims = {end.id for end in step.ends} | {container.id for container in step.missing}
+        yield _Step(key, (kinds.EXITED,), victims)
     # The step also removes its containers from containerd.
     explained_kinds = kinds.FAILED_START, kinds.MISSING, kinds.STOP_RACE, kinds.EXITED, kinds.NOT_DELETED
-    yield _Step(_UNSTARTABLE, explained_kinds, set(texts_at(measurements, "unstartable.container_ids")))
+    yield _Step(_UNSTARTABLE, explained_kinds, set(measurements.unstartable.container_ids))
 
 
-def _with_cause(group: Measurements, steps: Sequence[_Step], defect_by_kind: Mapping[str, str]) -> Measurements:
-    kind = text_at(group, "kind")
+def _with_cause(group: ErrorGroup, steps: Sequence[_Step], defect_by_kind: Mapping[str, str]) -> ErrorGroup:
     for step in steps:
-        if kind in step.kinds and group.get("container") in step.containers:
-            return group | {"step": step.key}
-    return group | {"defect": defect_by_kind[kind]} if kind in defect_by_kind else group
+        if group.kind in step.kinds and group.container in step.containers:
+            return group | ErrorGroup(step=step.key)
+    return group | ErrorGroup(defect=defect_by_kind.get(group.kind, ABSENT))
 
 
-def _merged(sampled: Sequence[Measurements]) -> list[Measurements]:
+def _merged(sampled: Sequence[ErrorGroup]) -> list[ErrorGroup]:
     """Merge the groups that differ only in their container, so that the results do not grow with the containers."""
-    merged: dict[tuple[str, ...], Measurements] = {}
+    merged: dict[tuple[str, ...], ErrorGroup] = {}
     for group in sampled:
-        key = tuple(text_at(group, name) for name in ("peer", "kind", "step", "defect"))
-        total = merged.setdefault(key, {name: group[name] for name in group if name != "container"} | {"count": 0})
-        total["count"] = (count_at(total, "count") or 0) + (count_at(group, "count") or 0)
+        total = merged.setdefault((group.peer, group.kind, group.step, group.defect), group | ErrorGroup(count=0))
+        total.container = ABSENT
+        total.count = (total.count or 0) + (group.count or 0)
     return list(merged.values())

@@ -8,22 +8,19 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils.records.measurement import lookup, rows_at, tree_at
-from ..results.model import Measurements
-
-Answer = t.Mapping[str, object]
+from ...module_utils.records.host_report import HostReport, ProgramFacts
 
 # The keys of a host that are left out of the results.
 INTERNAL = ("machine", "process_space", "own_memory", "_memory_for_containers", "_memory_group", "inotify", "disk_path")
 
 
 class TestedHosts(t.TypedDict):
-    reports: list[Measurements]
-    hosts: list[Measurements]
-    program: Measurements
+    reports: list[HostReport]
+    hosts: list[dict[str, object]]
+    program: ProgramFacts | dict[str, object]
 
 
-def tested_hosts(answers: t.Mapping[str, Answer]) -> TestedHosts:
+def tested_hosts(answers: t.Mapping[str, HostReport]) -> TestedHosts:
     """Combine the ``host_info`` module's results, which ``answers`` holds by host name.
 
     The returned dictionary has three keys:
@@ -31,7 +28,9 @@ def tested_hosts(answers: t.Mapping[str, Answer]) -> TestedHosts:
     ``hosts``: a description of each host, including the other hosts and processes that share its machine.
     ``program``: a description of the first manager's Warren binary, or {}.
     """
-    reports = [{"name": name, **answer} for name, answer in answers.items() if answer and "skipped" not in answer]
+    reports: list[HostReport] = [
+        {"name": name, **answer} for name, answer in answers.items() if answer and "skipped" not in answer
+    ]
     host_reports = [report for report in reports if "host" in report]
     return {
         "reports": reports,
@@ -40,17 +39,17 @@ def tested_hosts(answers: t.Mapping[str, Answer]) -> TestedHosts:
     }
 
 
-def _host(report: Answer, host_reports: list[Measurements]) -> Measurements:
-    facts = tree_at(report, "host")
-    same_machine = [neighbour for neighbour in host_reports if lookup(neighbour, "host.machine") == facts["machine"]]
-    names = [lookup(neighbour, "host.name") for neighbour in same_machine]
-    names += [process["name"] for neighbour in same_machine for process in rows_at(neighbour, "processes")]
+def _host(report: HostReport, host_reports: list[HostReport]) -> dict[str, object]:
+    facts = report["host"]
+    same_machine = [neighbour for neighbour in host_reports if neighbour["host"]["machine"] == facts["machine"]]
+    names = [neighbour["host"]["name"] for neighbour in same_machine]
+    names += [process["name"] for neighbour in same_machine for process in neighbour.get("processes", ())]
     return {
         **{name: value for name, value in facts.items() if name not in INTERNAL},
         "shared_with": [name for name in dict.fromkeys(names) if name != facts["name"]],
     }
 
 
-def _programs(report: Answer) -> list[Measurements]:
-    processes = rows_at(report, "processes")
-    return [tree_at(process, "program") for process in processes if process["kind"] == "manager" and process["program"]]
+def _programs(report: HostReport) -> list[ProgramFacts]:
+    managers = (process for process in report.get("processes", ()) if process["kind"] == "manager")
+    return [process["program"] for process in managers if process["program"]]

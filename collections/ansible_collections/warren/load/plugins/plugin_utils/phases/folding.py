@@ -12,6 +12,7 @@ from pathlib import Path
 from ...module_utils.node.processes.start_crash import StartCrash
 from ...module_utils.records.measurement import tree_at
 from ...module_utils.records.measurements import tree
+from ...module_utils.records.measurements.resources import Resources
 from ...module_utils.records.step import StepRecord
 from ..measure.bed_failures import LostHost
 from ..measure.clocks import Clocks
@@ -23,7 +24,7 @@ from .step import StepOutline
 class Observations:
     """The data that was collected outside the steps, such as samples and profiles. A killed run has none of it."""
 
-    resources: Measurements = dataclasses.field(default_factory=dict)  # the combined results of the resource samplers
+    resources: Resources = dataclasses.field(default_factory=Resources)  # the combined results of the samplers
     hollow: Measurements = dataclasses.field(default_factory=dict)  # the statistics of the hollow workers
     profiles: Measurements = dataclasses.field(default_factory=dict)  # the result of the profile_report module
     samplers: Sequence[Measurements] = ()  # the results of the sampler module

@@ -7,14 +7,20 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...module_utils.records.measurement import read, require, rows_at, text_at, tree_at
+from ...module_utils.records.figures import Figure
+from ...module_utils.records.measurement import read, require
+from ...module_utils.records.measurements.profiles import ProfileReport
+from ...module_utils.records.measurements.tree import Measurements
+from ...module_utils.records.record import ABSENT
+from ...module_utils.records.sampling import FootprintResult
+from ...module_utils.records.shapes import load
 from ..display.blocks import Fact
 from ..display.columns import clean, pad
 from ..measure.entries import Entry, fact
 from ..measure.processes.leaks import leaks
-from ..results.model import Measurements, Results
+from ..results.model import Results
 from ..settings.model import Settings
-from .base import NoResult, Phase
+from .base import Phase
 from .folding import FoldInput
 from .planned_load import PlannedLoad, SettingsError
 from .settle import Settle
@@ -37,52 +43,54 @@ _HELD_NAMES = {
 
 def _section(document: Results) -> Iterator[Entry]:
     """Yield the report's section on leaks: for each resource, the amount leaked per deleted service and in total."""
-    leaked = tree_at(document["measurements"], "leaks")
+    measurements = Measurements(**document["measurements"])  # type: ignore[arg-type]
+    leaked = measurements.leaks
     if not leaked:
         return
-    rounds = f"{leaked['rounds']} rounds" if require(leaked, "rounds") > 1 else "1 round"
-    yield f"Left by Each of {leaked['churned']} Deleted Services, in {rounds}"
-    services, records = read(leaked, "service_records"), read(leaked, "container_records")
-    still_running = leaked["still_running"]
+    rounds = f"{leaked.rounds} rounds" if require(leaked.rounds) > 1 else "1 round"
+    yield f"Left by Each of {leaked.churned} Deleted Services, in {rounds}"
+    services, records = read(leaked.service_records), read(leaked.container_records)
+    still_running = leaked.still_running
     yield fact("Services", f"{services}" if services else "not measured")
     text = f"{records}" if records else "not measured"
     yield fact("Container Records", text + (f"; {still_running} of them are still running" if still_running else ""))
-    width = max((len(clean(text_at(row, "process"))) for row in rows_at(leaked, "held")), default=0)
+    width = max((len(clean(row.process)) for row in leaked.held), default=0)
 
-    def padded_name(row: Measurements) -> str:
-        return pad(clean(text_at(row, "process")), width)
+    def padded_name(process: str) -> str:
+        return pad(clean(process), width)
 
-    resource_rows = rows_at(leaked, "held")
-    growing_first = dict.fromkeys(
-        text_at(row, "process") for row in sorted(resource_rows, key=lambda row: not row["grew"])
-    )
+    resource_rows = leaked.held
+    growing_first = dict.fromkeys(row.process for row in sorted(resource_rows, key=lambda row: not row.grew))
     shown_processes, hidden_processes = list(growing_first)[:MAX_PROCESSES], list(growing_first)[MAX_PROCESSES:]
     if hidden_processes:
         yield fact("Not Shown", f"{len(hidden_processes)} of {len(growing_first)} processes, see results.json")
-    for row in (row for row in resource_rows if text_at(row, "process") in shown_processes):
-        text = f"{read(row, 'per_service')} {row['unit']}{_format_interval(row)}"
-        label = f"{padded_name(row)}  {_HELD_NAMES[text_at(row, 'what')]:<24}"
-        change = f"{read(row, 'before')} → {read(row, 'after')}"
-        yield Fact(label, f"{text}; {change}", "warning" if row["grew"] else "", aligned=True)
-    for row in rows_at(document["measurements"], "profiles.growth"):
-        text = f"{read(row, 'per_service')} KB ({read(row, 'per_service.low')} to {read(row, 'per_service.high')})"
-        yield Fact(padded_name(row), f"heap of {clean(text_at(row, 'function'))}  {text}", "warning", aligned=True)
-    for row in rows_at(leaked, "goroutine_stacks"):
-        if row["grew"]:
-            text = f"goroutines in {clean(text_at(row, 'function'))} {read(row, 'per_service')}{_format_interval(row)}"
-            yield Fact(padded_name(row), text, "warning", aligned=True)
+    for row in (row for row in resource_rows if row.process in shown_processes):
+        text = f"{read(row.per_service)} {row.unit}{_format_interval(row.per_service)}"
+        label = f"{padded_name(row.process)}  {_HELD_NAMES[row.what]:<24}"
+        change = f"{read(row.before)} → {read(row.after)}"
+        yield Fact(label, f"{text}; {change}", "warning" if row.grew else "", aligned=True)
+    for growth in measurements.profiles.growth:
+        figure = growth.per_service
+        text = f"{read(figure)} KB ({read(figure.low)} to {read(figure.high)})"
+        yield Fact(padded_name(growth.process), f"heap of {clean(growth.function)}  {text}", "warning", aligned=True)
+    for stack in leaked.goroutine_stacks:
+        if stack.grew:
+            text = (
+                f"goroutines in {clean(stack.function)} {read(stack.per_service)}{_format_interval(stack.per_service)}"
+            )
+            yield Fact(padded_name(stack.process), text, "warning", aligned=True)
 
 
-def _format_interval(row: Measurements) -> str:
+def _format_interval(per_service: Figure) -> str:
     """Format the confidence interval of the amount leaked per service. Return "" if it is unknown or has zero width."""
-    low, high = read(row, "per_service.low"), read(row, "per_service.high")
+    low, high = read(per_service.low), read(per_service.high)
     return f" ({low} to {high})" if low and low != high else ""
 
 
-class FootprintPhase(Phase[NoResult]):
+class FootprintPhase(Phase[FootprintResult]):
     name = "footprint"
     title = "Measure the footprint of the processes"
-    result = NoResult
+    result = FootprintResult
     tasks = "phases/footprint.yml"
     judge_as = "leak-detection"
     beside = "never"
@@ -99,8 +107,8 @@ class FootprintPhase(Phase[NoResult]):
             )
 
     def fold(self, run: FoldInput) -> Measurements:
-        footprints = [rows_at(footprint, "hosts") for footprint in self.results_in(run) if "hosts" in footprint]
+        footprints = [result.hosts for result in self.results_in(run) if "hosts" in result]
         # A side-by-side round times its deletes, but does not count what they leak.
-        settle_rounds = [footprint for footprint in Settle().results_in(run) if "deleted" in footprint]
-        leaked = leaks(settle_rounds, footprints, rows_at(run.seen.profiles, "goroutine_stacks"))
-        return {"leaks": leaked} if leaked else {}
+        settle_rounds = [result for result in Settle().results_in(run) if result.deleted is not None]
+        stacks = load(ProfileReport, run.seen.profiles).goroutine_stacks
+        return Measurements(leaks=leaks(settle_rounds, footprints, stacks) or ABSENT)

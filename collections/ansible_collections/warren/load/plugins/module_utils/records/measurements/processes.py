@@ -41,7 +41,7 @@ class PeakPhase(Record):
 class ErrorGroup(Record):
     """The errors of a log that have the same peer, or the same kind and container."""
 
-    count: t.Annotated[int, Unit("1")]
+    count: Count = ABSENT
     peer: str = ABSENT
     kind: str = ABSENT
     step: t.Annotated[str, Doc("The step that explains these errors.")] = ABSENT

@@ -37,6 +37,7 @@ from ..unreadable import Unreadable
 from .processes import CountRate, KilobytesFigure, MemoryRate, PeakPhase, ProcessRow, SamplerRow
 
 _Goroutines = t.Annotated[Figure, Unit("goroutines")]
+_LogTotal = t.Annotated[t.Union[Figure, int, None], Unit("1"), Doc("An object if not every log was read in full.")]
 _Files = t.Annotated[Figure, Unit("files")]
 
 
@@ -69,8 +70,8 @@ class Resources(Record):
     crashed: t.Annotated[Figure, Unit("processes"), Doc("Those that ended, although no fault ended them.")] = ABSENT
     crashed_nodes: Sequence[str] = ABSENT
     small_host: SmallHost = ABSENT
-    log_errors: Count = ABSENT
-    log_warnings: Count = ABSENT
+    log_errors: _LogTotal = ABSENT
+    log_warnings: _LogTotal = ABSENT
     memory_growth: MemoryRate = ABSENT
     open_files_growth: CountRate = ABSENT
     goroutines_growth: CountRate = ABSENT

@@ -9,25 +9,27 @@ calls answered in the same period. It includes the managers' background work.
 
 from __future__ import annotations
 
+import contextlib
 import itertools
 import statistics
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from typing import NamedTuple
 
 from ....module_utils.generator.engine.answers import Answers
 from ....module_utils.node.sampler import counters
-from ....module_utils.records.measurement import text_at, value_at
-from ....module_utils.records.measurements.calls import ReplyTimeline
+from ....module_utils.records.figures import Figure
+from ....module_utils.records.measurements.calls import LatencyResult
+from ....module_utils.records.measurements.processes import (
+    ProcessRow,
+)
+from ....module_utils.records.measurements.resources import (
+    Cost,
+)
 from ....module_utils.records.shapes import load
 from ....module_utils.stats.summaries import number
-from ...results.model import Measurements
 
 Span = tuple[float, float]
 
-# Maps each metric to (sampler counter, counter name for messages, unit, factor that converts the counter to the unit).
-FIGURES = {
-    "cpu_per_call": ("cpu", "CPU time", "ms", 1e3),
-    "allocated_per_call": ("allocated", "allocation counter", "KB", 1 / 1024),
-}
 # The minimum number of calls between two counter readings. It keeps the error from calls in flight to about 1 %.
 MIN_CALLS = 100
 MAX_GAP_INTERVALS = 2.5  # maximum unsampled time at the start or end of the load, in sampling intervals
@@ -37,52 +39,66 @@ class CostUnavailableError(Exception):
     """Raised if a per-call cost cannot be computed. The message gives the reason."""
 
 
+class _Counter(NamedTuple):
+    """A counter of the managers. ``factor`` converts it to the ``unit`` of its cost."""
+
+    label: str
+    series_of: Callable[[ProcessRow], str]
+    unit: str
+    factor: float
+
+
+_CPU = _Counter("CPU time", lambda manager: manager.counters.cpu, "ms", 1e3)
+_ALLOCATED = _Counter("allocation counter", lambda manager: manager.counters.allocated, "KB", 1 / 1024)
+
+
 def cost_per_call(
-    steps: Sequence[Measurements], managers: Sequence[Measurements], expected: int, uncertainties: Mapping[str, float]
-) -> Measurements:
-    """Return the managers' CPU time and allocated bytes per call over all steps, or {} if no step recorded its replies.
+    steps: Sequence[LatencyResult], managers: Sequence[ProcessRow], expected: int, uncertainties: Mapping[str, float]
+) -> Cost:
+    """Return the managers' CPU time and allocated bytes per call over all steps. It is empty without recorded replies.
 
     ``managers`` has one row of sampler data per manager, and ``expected`` is the number of managers in the cluster.
     ``uncertainties`` are those of the hosts' clocks. A metric that cannot be computed has the value None, and the
-    reason is stored under the key ``unknown``. ``manager_cpu`` is the same CPU time in percent of a core.
+    reason is stored in ``unknown``. ``manager_cpu`` is the same CPU time in percent of a core.
     """
+    steps = [load(LatencyResult, step) for step in steps]
     # No replies are recorded if no calls were made, the step was killed, or an older release wrote the results.
     if not any("answers" in step for step in steps):
-        return {}
-    raw_answers = [step.get("answers") for step in steps]
-    costs: Measurements = {}
+        return Cost()
     unknown_reasons = {}
-    for name, (counter, label, unit, factor) in FIGURES.items():
+
+    def figure(name: str, counter: _Counter) -> Figure:
         try:
             if len(managers) < max(1, expected):
                 raise CostUnavailableError(
                     f"{len(managers)} of {expected} managers were sampled" if managers else "nothing was sampled"
                 )
-            value, calls = _per_call(_answers(raw_answers), managers, counter, label, uncertainties)
-            costs[name] = number(factor * value, unit, round(calls))
+            value, calls = _per_call(_answers(steps), managers, counter, uncertainties)
         except CostUnavailableError as error:
-            costs[name], unknown_reasons[name] = number(None, unit, 0), str(error)
-    if per_call := value_at(costs, "cpu_per_call"):
-        step_answers = _answers(raw_answers)
+            unknown_reasons[name] = str(error)
+            return number(None, counter.unit, 0)
+        return number(counter.factor * value, counter.unit, round(calls))
+
+    cost = Cost(cpu_per_call=figure("cpu_per_call", _CPU), allocated_per_call=figure("allocated_per_call", _ALLOCATED))
+    if per_call := cost.cpu_per_call.value:
+        step_answers = _answers(steps)
         windows = _windows(step_answers)
         calls = sum(step.between(*window) for step in step_answers for window in windows)
-        costs["manager_cpu"] = number(per_call * calls / sum(end - start for start, end in windows) / 10, "%")
-    return costs | {"unknown": unknown_reasons}
+        cost.manager_cpu = number(per_call * calls / sum(end - start for start, end in windows) / 10, "%")
+    cost.unknown = unknown_reasons
+    return cost
 
 
-def _answers(raw_answers: Sequence[object]) -> list[Answers]:
-    try:
-        return [Answers(load(ReplyTimeline, answers)) for answers in raw_answers]
-    except (KeyError, TypeError, ValueError):
-        raise CostUnavailableError("a step did not record when its calls were answered") from None
+def _answers(steps: Sequence[LatencyResult]) -> list[Answers]:
+    with contextlib.suppress(ValueError):
+        answers = [Answers(step.answers) for step in steps if step.answers]
+        if len(answers) == len(steps):
+            return answers
+    raise CostUnavailableError("a step did not record when its calls were answered")
 
 
 def _per_call(
-    steps: Sequence[Answers],
-    managers: Sequence[Measurements],
-    counter: str,
-    counter_label: str,
-    uncertainties: Mapping[str, float],
+    steps: Sequence[Answers], managers: Sequence[ProcessRow], counter: _Counter, uncertainties: Mapping[str, float]
 ) -> tuple[float, float]:
     """Return (increase of a counter per call, number of calls that this is based on).
 
@@ -93,22 +109,22 @@ def _per_call(
     weights = [sum(step.between(*window) for step in steps) for window in windows]
     total, call_counts = 0.0, []
     for manager in managers:
-        series_list, margin = _readings(manager, counter, counter_label, uncertainties)
+        series_list, margin = _readings(manager, counter, uncertainties)
         calls = 0.0
         for (start, end), weight in zip(windows, weights, strict=True):
             (first_time, before), (last_time, after) = _first_and_last_reading(
-                series_list, (start + margin, end - margin), text_at(manager, "name"), counter_label
+                series_list, (start + margin, end - margin), manager.name, counter.label
             )
             window_calls = sum(step.between(first_time, last_time) for step in steps)
             if window_calls < MIN_CALLS:
                 raise CostUnavailableError(
-                    f"fewer than {MIN_CALLS} calls were answered between two readings of the {counter_label}"
+                    f"fewer than {MIN_CALLS} calls were answered between two readings of the {counter.label}"
                 )
             total += (after - before) / window_calls * weight / sum(weights)
             calls += window_calls
         call_counts.append(calls)
     if total <= 0:
-        raise CostUnavailableError(f"the {counter_label} did not advance")
+        raise CostUnavailableError(f"the {counter.label} did not advance")
     return total, min(call_counts)
 
 
@@ -122,21 +138,21 @@ def _windows(steps: Sequence[Answers]) -> list[Span]:
 
 
 def _readings(
-    manager: Measurements, counter: str, counter_label: str, uncertainties: Mapping[str, float]
+    manager: ProcessRow, counter: _Counter, uncertainties: Mapping[str, float]
 ) -> tuple[list[list[Span]], float]:
     """Return (a counter's readings, uncertainty of their timestamps in seconds).
 
     The readings are split into a new list at each process restart.
     """
     try:
-        series_list = counters.decode(text_at(manager, f"counters.{counter}"))
+        series_list = counters.decode(counter.series_of(manager))
     except ValueError:
         series_list = []
     if not series_list:
-        raise CostUnavailableError(f"the {counter_label} of {manager['name']} could not be read")
-    if manager["host"] not in uncertainties:
-        raise CostUnavailableError(f"the clock of {manager['host']} was not compared with the generator's")
-    return series_list, uncertainties[text_at(manager, "host")]
+        raise CostUnavailableError(f"the {counter.label} of {manager.name} could not be read")
+    if manager.host not in uncertainties:
+        raise CostUnavailableError(f"the clock of {manager.host} was not compared with the generator's")
+    return series_list, uncertainties[manager.host]
 
 
 def _first_and_last_reading(

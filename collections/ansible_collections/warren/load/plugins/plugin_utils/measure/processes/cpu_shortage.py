@@ -13,9 +13,17 @@ from collections.abc import Mapping
 
 from ....module_utils.api.timers import NODE_DOWN_AFTER
 from ....module_utils.records.measurement import require, rows_at, text_at, tree_at, value_at
+from ....module_utils.records.measurements.processes import (
+    ProcessRow,
+)
+from ....module_utils.records.measurements.resources import (
+    Resources,
+    SmallHost,
+)
+from ....module_utils.records.measurements.tree import Measurements
+from ....module_utils.records.shapes import load
 from ....module_utils.stats.starvation import describe_wait, is_starved
 from ....module_utils.text.units import pluralize
-from ...results.model import Measurements
 from ..containers import failed_starts
 from . import cpu_waits
 
@@ -25,48 +33,52 @@ MIN_OWN_CPU = 70.0
 MAX_UNPLACED = 60.0
 
 
-def small_host(resources: Measurements) -> Measurements:
-    """Return ``{host, own_cpu}`` if the run itself used up the CPUs of the manager that waited most, or else {}."""
-    manager = max(
-        rows_at(resources, "managers"),
-        key=lambda row: (value_at(row, "disturbed") or 0.0) + (value_at(row, "stolen") or 0.0),
-        default={},
-    )
-    if (value_at(manager, "stolen") or 0.0) > (value_at(manager, "disturbed") or 0.0):
-        return {}
-    samplers = [row for row in rows_at(resources, "sampler") if row.get("machine")]
-    machines = {row["machine"] for row in samplers if row["host"] == manager.get("host")}
-    share = sum(value_at(row, "own_cpu") or 0.0 for row in samplers if row["machine"] in machines)
-    return {"host": manager["host"], "own_cpu": min(100.0, share)} if share >= MIN_OWN_CPU else {}
+def delay(manager: ProcessRow) -> float:
+    """Return the ms per second for which other programs and the hypervisor kept a manager from a CPU."""
+    return (manager.disturbed.value or 0.0) + (manager.stolen.value or 0.0)
+
+
+def most_delayed(resources: Resources) -> ProcessRow:
+    return max(resources.managers, key=delay, default=ProcessRow())
+
+
+def small_host(resources: Resources) -> SmallHost:
+    """Return the host of the manager that waited most, if the run itself used up its CPUs. Otherwise it is empty."""
+    manager = most_delayed(resources)
+    if (manager.stolen.value or 0.0) > (manager.disturbed.value or 0.0):
+        return SmallHost()
+    machines = {row.machine for row in resources.sampler if row.machine and row.host == manager.host}
+    share = sum((row.own_cpu or 0.0 for row in resources.sampler if row.machine in machines), 0.0)
+    return SmallHost(host=manager.host, own_cpu=min(100.0, share)) if share >= MIN_OWN_CPU else SmallHost()
 
 
 def mark_cpu_shortages(
-    measurements: Measurements, resources: Measurements, uncertainties: Mapping[str, float]
+    measurements: Measurements, resources: Resources, uncertainties: Mapping[str, float]
 ) -> Measurements:
     """Return a copy of the measurements in which phases and steps that lacked CPU have the key ``cpu_shortage``.
 
-    ``uncertainties`` are those of the hosts' clocks.
+    ``uncertainties`` are those of the hosts' clocks. Any phase or step may say that it did not finish, also a user's,
+    so they are read by their keys.
     """
-    waits = cpu_waits.process_waits([*rows_at(resources, "managers"), *rows_at(resources, "others")], uncertainties)
+    measurements = Measurements(**measurements)  # type: ignore[arg-type]
+    waits = cpu_waits.process_waits([*resources.managers, *resources.others], uncertainties)
 
     def mark(phase: object, measured_by: object) -> object:
-        shortage = _shortage_evidence(tree_at(measured_by), waits, caused_by_run="small_host" in resources)
+        shortage = _shortage_evidence(tree_at(measured_by), waits, caused_by_run=bool(resources.small_host))
         return {**tree_at(phase), "cpu_shortage": shortage} if shortage else phase
 
-    def mark_loss(parent: Measurements, recovery: object) -> Measurements:
-        return parent | {"loss": mark(parent["loss"], recovery)} if "loss" in parent else parent
+    def mark_loss(parent: dict[str, object], recovery: object) -> dict[str, object]:
+        return {**parent, "loss": mark(parent["loss"], recovery)} if "loss" in parent else parent
 
-    marked = mark_loss({name: mark(phase, phase) for name, phase in measurements.items()}, measurements.get("recovery"))
+    marked = mark_loss({name: mark(phase, phase) for name, phase in measurements.items()}, measurements.recovery)
     if failed_starts.failed_outright(measurements):
-        marked["await"] = measurements["await"]
-    if steps := tree_at(marked, "steps"):
+        marked["await"] = measurements.await_
+    if steps := measurements.steps:
         marked["steps"] = {
-            key: mark_loss(
-                tree_at(mark(step, step)), steps.get(text_at(step, "recovery_step"), measurements.get("recovery"))
-            )
+            key: mark_loss(tree_at(mark(step, step)), steps.get(text_at(step, "recovery_step"), measurements.recovery))
             for key, step in steps.items()
         }
-    return marked
+    return load(Measurements, marked)
 
 
 def shortages_by_phase(measurements: Measurements) -> dict[str, str]:
@@ -74,8 +86,8 @@ def shortages_by_phase(measurements: Measurements) -> dict[str, str]:
 
     The evidence is the text that mark_cpu_shortages() stored under ``cpu_shortage``.
     """
-    steps = measurements.get("steps")
-    phases = {**measurements, **(steps if isinstance(steps, Mapping) else {})}
+    measurements = Measurements(**measurements)  # type: ignore[arg-type]
+    phases = {**measurements, **measurements.steps}
     return {
         name: str(phase["cpu_shortage"])
         for name, phase in phases.items()
@@ -83,7 +95,7 @@ def shortages_by_phase(measurements: Measurements) -> dict[str, str]:
     }
 
 
-def _unfinished_phase_span(phase: Measurements) -> cpu_waits.Span | None:
+def _unfinished_phase_span(phase: Mapping[str, object]) -> cpu_waits.Span | None:
     """Return the (start, end) of a phase that left work unfinished, an unending write outage, or hung calls."""
     if waited := tree_at(phase, "waited"):
         return require(waited, "start"), require(waited, "end")
@@ -100,7 +112,9 @@ def _unfinished_phase_span(phase: Measurements) -> cpu_waits.Span | None:
     return (start, start + duration) if isinstance(start, (int, float)) else None
 
 
-def _shortage_evidence(phase: Measurements, waits: Mapping[str, cpu_waits.Waits], *, caused_by_run: bool) -> str:
+def _shortage_evidence(
+    phase: Mapping[str, object], waits: Mapping[str, cpu_waits.Waits], *, caused_by_run: bool
+) -> str:
     """Describe the CPU shortage during a phase that left work unfinished, or return "" if there was none."""
     window = _unfinished_phase_span(phase)
     if window is None or (value_at(phase, "unplaced_for") or 0.0) >= MAX_UNPLACED:

@@ -21,9 +21,18 @@ import typing as t
 from collections.abc import Mapping, Sequence
 
 from ....module_utils.generator.timing.methods import WRITES
-from ....module_utils.records.measurement import lookup, require, rows_at, text_at, texts_at, tree_at, value_at
+from ....module_utils.records.figures import Figure
+from ....module_utils.records.measurement import require, rows_at, text_at, texts_at, tree_at, value_at
+from ....module_utils.records.measurements.processes import (
+    ProcessRow,
+)
+from ....module_utils.records.measurements.resources import (
+    Resources,
+)
+from ....module_utils.records.measurements.tree import Measurements
+from ....module_utils.records.record import ABSENT
+from ....module_utils.records.shapes import load
 from ....module_utils.stats.starvation import is_starved
-from ...results.model import Measurements
 
 TIMED = ("response_time", "service_time", "delete_time", "scheduling_latency", "create_to_running", "rate")
 PERCENTILES = ("p99", "p999")
@@ -138,18 +147,15 @@ class Waits:
         return min(share, MAX_STEADY) if share >= MIN_STEADY else 0.0
 
 
-def manager_waits(resources: Measurements, uncertainties: Mapping[str, float]) -> dict[str, Waits]:
+def manager_waits(resources: Resources, uncertainties: Mapping[str, float]) -> dict[str, Waits]:
     """Return each sampled manager's CPU waits, by name. ``uncertainties`` are those of the hosts' clocks."""
-    return process_waits(rows_at(resources, "managers"), uncertainties)
+    return process_waits(load(Resources, resources).managers, uncertainties)
 
 
-def process_waits(rows: Sequence[Measurements], uncertainties: Mapping[str, float]) -> dict[str, Waits]:
+def process_waits(rows: Sequence[ProcessRow], uncertainties: Mapping[str, float]) -> dict[str, Waits]:
     """Return each process's CPU waits, by name. Processes without a ``cpu_wait`` series are skipped."""
-    return {
-        text_at(row, "name"): Waits(text_at(row, "cpu_wait"), uncertainties.get(text_at(row, "host"), 0.0))
-        for row in rows
-        if row.get("cpu_wait")
-    }
+    rows = [load(ProcessRow, row) for row in rows]
+    return {row.name: Waits(row.cpu_wait, uncertainties.get(row.host, 0.0)) for row in rows if row.cpu_wait}
 
 
 def with_starved_fractions(measurements: Measurements, waits: Mapping[str, Waits], *, busy: bool) -> Measurements:
@@ -159,9 +165,10 @@ def with_starved_fractions(measurements: Measurements, waits: Mapping[str, Waits
     A fraction of 0 is stored only if the host was ``busy``, because there a missing key means "use the run's average".
     """
     if not waits:
-        return dict(measurements)
-    marker = _Marker(waits, value_at(measurements, "create.first_sent"), busy)
-    marked = tree_at(marker.marked_tree(measurements, {}))
+        return measurements
+    measurements = Measurements(**measurements)  # type: ignore[arg-type]
+    marker = _Marker(waits, measurements.create.first_sent, busy)
+    marked = load(Measurements, marker.marked_tree(measurements, {}))
     marker.mark_scheduling_latency(marked)
     marker.mark_overall_rate(marked)
     return marked
@@ -197,17 +204,15 @@ class _Marker:
             return
         window = (self.first_sent or 0.0, math.inf)
         share = max(series.mean(window) or 0.0 for series in self.waits.values())
-        figures = tree_at(measurements, "await.overall_scheduling_latency")
-        for name, figure in figures.items():
-            if seconds := value_at(figure):
-                figures[name] = self._marked_number(figure, min(1.0, share) * min(1.0, work_seconds / seconds))
+        for figure in measurements.await_.overall_scheduling_latency.statistics.values():
+            if figure.value:
+                figure.update(self._starved(min(1.0, share) * min(1.0, work_seconds / figure.value)))
 
     def mark_overall_rate(self, measurements: Measurements) -> None:
         """Mark the overall create rate in place, if it is that of the probe services."""
         share = _probe_create_wait_fraction(measurements, self.waits)
         if share is not None:
-            create = tree_at(measurements, "create")
-            create["overall_rate"] = self._marked_number(create["overall_rate"], share)
+            measurements.create.overall_rate |= self._starved(share)
 
     def _marked_timing(
         self, key: str, timing: Mapping[str, object], mean: float | None, tails: Mapping[str, float]
@@ -219,10 +224,11 @@ class _Marker:
         return {name: self._marked_number(number, shares.get(name, mean)) for name, number in timing.items()}
 
     def _marked_number(self, number: object, share: float | None) -> object:
-        if share is None or not isinstance(number, Mapping):
-            return number
+        return {**number, **self._starved(share)} if share is not None and isinstance(number, Mapping) else number
+
+    def _starved(self, share: float) -> Figure:
         share = min(1.0, round(share, 3)) if is_starved(share) else 0.0
-        return {**number, "starved": share} if share or self.busy else number
+        return Figure(starved=share if share or self.busy else ABSENT)
 
 
 def _probe_create_wait_fraction(measurements: Measurements, waits: Mapping[str, Waits]) -> float | None:
@@ -232,18 +238,14 @@ def _probe_create_wait_fraction(measurements: Measurements, waits: Mapping[str, 
     The fraction is capped for the manager that served the read calls, because longer CPU waits would also have slowed
     those calls. For example, if reads take 2 ms, the wait explains at most 20 ms of a create.
     """
-    latency = tree_at(measurements, "latency")
-    create_time, read_time = value_at(latency, "probes.create_time.mean"), value_at(latency, "service_time.mean")
-    if not (
-        create_time
-        and read_time
-        and "ended" in latency
-        and lookup(measurements, "create.overall_rate.coverage") == "probe services"
-    ):
+    latency = measurements.latency
+    create_time, read_time = latency.probes.create_time.mean.value, latency.service_time.mean.value
+    is_of_probes = measurements.create.overall_rate.coverage == "probe services"
+    if not (create_time and read_time and is_of_probes) or latency.ended is None:
         return None
-    window = require(latency, "started"), require(latency, "ended")
+    window = require(latency.started), latency.ended
     shares = {name: series.mean(window) or 0.0 for name, series in waits.items()}
-    if (manager := text_at(latency, "manager")) in shares:
+    if (manager := latency.manager) in shares:
         shares[manager] = min(shares[manager], READS_PER_CREATE * read_time / create_time)
     return max(shares.values())
 
@@ -260,14 +262,14 @@ def _max_scheduler_work(measurements: Measurements) -> float | None:
 
     Return None if no probe services or scheduler passes were measured.
     """
-    await_step = tree_at(measurements, "await")
-    longest_pass = max((require(tick, "duration") for tick in rows_at(await_step, "scheduler.rows")), default=None)
-    if longest_pass is None or not await_step.get("overall_scheduling_latency"):
+    await_step = measurements.await_
+    longest_pass = max((require(tick.duration) for tick in await_step.scheduler.rows), default=None)
+    if longest_pass is None or not await_step.overall_scheduling_latency:
         return None
-    return float(4 * longest_pass + (value_at(measurements, "latency.response_time.max") or 0.0) / 1e3)
+    return 4 * longest_pass + (measurements.latency.response_time.max.value or 0.0) / 1e3
 
 
-def _child_context(context: _Context, node: Measurements, first_sent: float | None) -> _Context:
+def _child_context(context: _Context, node: Mapping[str, object], first_sent: float | None) -> _Context:
     """Return the context (time window, slow periods and manager) of a node in the measurement tree.
 
     A node without its own time window inherits its parent's context.

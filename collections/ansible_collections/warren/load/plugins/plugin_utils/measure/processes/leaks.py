@@ -23,15 +23,27 @@ import typing as t
 from itertools import chain, pairwise
 
 from ....module_utils.node.inspection.footprint import PROFILE_LABELS
-from ....module_utils.records.measurement import list_at, read, require, rows_at, text_at, texts_at, tree_at, value_at
+from ....module_utils.records.figures import Figure
+from ....module_utils.records.measurement import require
+from ....module_utils.records.measurements.resources import (
+    GoroutineStack,
+    Held,
+    Leaks,
+    LeftRecords,
+)
+from ....module_utils.records.measurements.services import SettleResult
+from ....module_utils.records.record import ABSENT, NULL
+from ....module_utils.records.sampling import (
+    Footprint,
+    ProcessFootprint,
+)
 from ....module_utils.stats.slopes import quantile, slope
 from ....module_utils.stats.summaries import number
 from ....module_utils.text.host_trouble import by_reason
 from ....module_utils.text.units import pluralize
 from ...display.host_names import folded
-from ...results.model import Measurements
 
-Row = Measurements
+Process = tuple[str, str]  # its host and name
 Points = list[tuple[int, float]]
 
 
@@ -79,95 +91,102 @@ MIN_ROUNDS_FOR_WARMUP = 4  # in runs with at least this many rounds, the first r
 
 
 def leaks(
-    rounds: t.Sequence[Measurements],
-    footprints: t.Sequence[t.Sequence[Measurements]],
-    goroutine_stacks: t.Sequence[Row] = (),
-) -> Row:
-    """Return ``measurements.leaks``, or {} if no round deleted a service.
+    rounds: t.Sequence[SettleResult],
+    footprints: t.Sequence[t.Sequence[Footprint]],
+    goroutine_stacks: t.Sequence[GoroutineStack] = (),
+) -> Leaks:
+    """Return ``measurements.leaks``. It is empty if no round deleted a service.
 
     ``rounds`` has the measurements of each settle step. ``footprints`` has the ``footprint`` module's per-host results
     from before the first round and after each round. ``goroutine_stacks`` is the goroutine growth found in profiles.
     """
     churned = [0]
     for settle in rounds:
-        churned.append(churned[-1] + int(require(settle, "deleted")))
+        churned.append(churned[-1] + int(require(settle.deleted)))
     if not churned[-1]:
-        return {}
+        return Leaks()
     last_round = rounds[-1]
-    undecided = int(value_at(last_round, "fates.undecided") or 0)
-    records = _exact_per_service(require(last_round, "orphans") - undecided, churned[-1], "records")
+    undecided = last_round.fates.undecided or 0
+    records = _exact_per_service(require(last_round.orphans) - undecided, churned[-1], "records")
     if undecided:
-        records |= {
-            "complete": False,
-            "coverage": f"without {pluralize(undecided, 'record')} that Warren may still remove",
-        }
+        records |= Figure(
+            complete=False,
+            coverage=f"without {pluralize(undecided, 'record')} that Warren may still remove",
+        )
     unavailable: list[str] = []
-    metrics: Row = {
-        "rounds": len(rounds),
-        "churned": churned[-1],
+    metrics = Leaks(
+        rounds=len(rounds),
+        churned=churned[-1],
         # Use the maximum over all rounds, because each round deletes the previous round's leftover services.
-        "service_records": _exact_per_service(
-            max(require(settle, "services_left") for settle in rounds), churned[-1], "services"
+        service_records=_exact_per_service(
+            max(require(settle.services_left) for settle in rounds), churned[-1], "services"
         ),
-        "container_records": records,
-        "still_running": last_round["running"],
-        "points": [
-            {"churned": total, **{name: settle[name] for name in ("records_left", "orphans", "running")}}
+        container_records=records,
+        still_running=last_round.running,
+        points=[
+            LeftRecords(churned=total, records_left=settle.records_left, orphans=settle.orphans, running=settle.running)
             for total, settle in zip(churned[1:], rounds, strict=True)
         ],
-        "held": [],
-        "goroutine_stacks": list(goroutine_stacks),
-        "unavailable": [],
-    }
+        held=[],
+        goroutine_stacks=list(goroutine_stacks),
+        unavailable=[],
+    )
     snapshots = [_by_process(snapshot, unavailable) for snapshot in footprints[: len(churned)]]
-    processes: dict[tuple[str, str], list[tuple[int, Row]]] = {}
+    processes: dict[Process, list[tuple[int, ProcessFootprint]]] = {}
     for key in dict.fromkeys(key for snapshot in snapshots for key in snapshot):
         readings = [
             (total, snapshot[key]) for total, snapshot in zip(churned, snapshots, strict=False) if key in snapshot
         ]
-        if len({(row["pid"], row["start"]) for _total, row in readings}) > 1:
+        if len({(row.pid, row.start) for _total, row in readings}) > 1:
             unavailable.append(f"{key[1]} cannot be checked for leaks: it was restarted between the measurements.")
         else:
             processes[key] = readings
-    metrics["held"] = growth_rows = list(_growth_rows(processes))
-    metrics["unreported"] = [name for name in JUDGED if snapshots and _is_unreported(name, list(snapshots[0].values()))]
+    metrics.held = list(_growth_rows(processes))
+    metrics.unreported = [name for name in JUDGED if snapshots and _is_unreported(name, list(snapshots[0].values()))]
     expected = _expected_processes(footprints, snapshots)
-    metrics["unreadable"] = unreadable = [
-        {**row, "host": text_at(result, "item.host")}
-        for result in chain.from_iterable(footprints)
-        for row in rows_at(result, "unreadable")
+    metrics.unreadable = [
+        row.on(result.item.host) for result in chain.from_iterable(footprints) for row in result.unreadable
     ]
-    for name, resources in JUDGED.items():
-        rows = [row for row in growth_rows if row["what"] in resources]
+
+    def judged(name: str) -> Figure:
+        rows = [row for row in metrics.held if row.what in JUDGED[name]]
         worst = _largest_growth(rows)
-        metrics[name] = worst and worst | _coverage_fields(
-            rows, expected, len(churned), of_managers=resources != COUNTED
-        )
-        if worst and any(row["source"] == PROFILE_LABELS.get(name) for row in unreadable):
-            metrics[name] = {"coverage": "unreadable records", **tree_at(metrics, name), "complete": False}
-    metrics["unavailable"] = list(dict.fromkeys(unavailable))
-    return metrics
+        if worst is None:
+            return NULL
+        worst |= _coverage_fields(rows, expected, len(churned), of_managers=JUDGED[name] != COUNTED)
+        if any(row.source == PROFILE_LABELS.get(name) for row in metrics.unreadable):
+            return Figure(coverage="unreadable records") | worst | Figure(complete=False)
+        return worst
+
+    return metrics | Leaks(
+        heap=judged("heap"),
+        goroutines=judged("goroutines"),
+        open_files=judged("open_files"),
+        database=judged("database"),
+        containers=judged("containers"),
+        unavailable=list(dict.fromkeys(unavailable)),
+    )
 
 
-def _is_unreported(resource: str, baseline_rows: t.Sequence[Row]) -> bool:
+def _is_unreported(resource: str, baseline_rows: t.Sequence[ProcessFootprint]) -> bool:
     """Return whether a manager, or some workers but not all, lacked a resource in the footprint before the load."""
-    kinds = {"manager", *(row["kind"] for row in baseline_rows if row.get(resource) is not None)}
-    return any(row["kind"] in kinds and row.get(resource) is None for row in baseline_rows)
+    kinds = {"manager", *(row.kind for row in baseline_rows if row.get(resource) is not None)}
+    return any(row.kind in kinds and row.get(resource) is None for row in baseline_rows)
 
 
-def _by_process(results: t.Iterable[Measurements], notes: list[str]) -> dict[tuple[str, str], Row]:
+def _by_process(results: t.Iterable[Footprint], notes: list[str]) -> dict[Process, ProcessFootprint]:
     """Return the footprint rows by (host, process name), and append notes on the hosts that have none."""
-    rows: dict[tuple[str, str], Row] = {}
+    rows: dict[Process, ProcessFootprint] = {}
     failed_results = []
     for result in results:
-        if result.get("skipped"):
+        if result.skipped:
             continue
-        host = text_at(result, "item.host") or "a host"
-        if "rows" not in result:
+        host = result.item.host or "a host"
+        if not result.answered:
             failed_results.append((host, result))
             continue
-        rows |= {(host, text_at(row, "name")): row for row in rows_at(result, "rows")}
-        notes += texts_at(result, "unavailable")
+        rows |= {(host, row.name): row for row in result.rows}
+        notes += result.unavailable
     notes += [
         f"The processes on {folded(trouble.hosts)} cannot be checked for leaks: {trouble.reason}."
         for trouble in by_reason(failed_results)
@@ -176,43 +195,39 @@ def _by_process(results: t.Iterable[Measurements], notes: list[str]) -> dict[tup
 
 
 def _expected_processes(
-    footprints: t.Sequence[t.Sequence[Measurements]], snapshots: list[dict[tuple[str, str], Row]]
-) -> dict[tuple[str, str], str]:
+    footprints: t.Sequence[t.Sequence[Footprint]], snapshots: list[dict[Process, ProcessFootprint]]
+) -> dict[Process, str]:
     """Return the kind of each process that should have been measured, by (host, process name)."""
-    kinds = {key: text_at(row, "kind") for snapshot in snapshots for key, row in snapshot.items()}
+    kinds = {key: row.kind for snapshot in snapshots for key, row in snapshot.items()}
     for result in chain.from_iterable(footprints):
         # On a manager's host, the worker may be part of the manager's process (Warren's hybrid mode).
-        hybrid = any(row["kind"] == "manager" for row in rows_at(result, "rows"))
-        for process in rows_at(result, "item.processes"):
-            if process["kind"] == "manager" or (process["kind"] == "worker" and not hybrid):
-                kinds[text_at(result, "item.host"), text_at(process, "name")] = text_at(process, "kind")
+        hybrid = any(row.kind == "manager" for row in result.rows)
+        for process in result.item.processes:
+            if process.kind == "manager" or (process.kind == "worker" and not hybrid):
+                kinds[result.item.host, process.name] = process.kind
     return kinds
 
 
 def _coverage_fields(
-    rows: list[Row], expected: dict[tuple[str, str], str], footprint_count: int, *, of_managers: bool
-) -> Row:
-    """Return ``coverage`` and ``complete`` fields that mark a leak metric as incomplete, or {} if it is complete.
+    rows: list[Held], expected: dict[Process, str], footprint_count: int, *, of_managers: bool
+) -> Figure:
+    """Return ``coverage`` and ``complete`` fields that mark a leak metric as incomplete, or none if it is complete.
 
     A metric is complete if every process was measured in every round. Workers are ignored if none of them reports this
     resource.
     """
-    kinds = {row["kind"] for row in rows}
+    kinds = {row.kind for row in rows}
     kinds = kinds | {"manager"} if of_managers else kinds - {"manager"}
     # Of the managers, only the hybrid ones have containers.
-    hybrids = {(row["host"], row["process"]) for row in rows if row["kind"] not in kinds}
+    hybrids = {(row.host, row.process) for row in rows if row.kind not in kinds}
     expected_count = sum(kind in kinds for kind in expected.values()) + len(hybrids)
-    measured_count = len(
-        {(row["host"], row["process"]) for row in rows if len(list_at(row, "points")) == footprint_count}
-    )
-    return (
-        {}
-        if measured_count >= expected_count
-        else {"coverage": f"{measured_count} of {pluralize(expected_count, 'process', 'processes')}", "complete": False}
-    )
+    measured_count = len({(row.host, row.process) for row in rows if len(row.points) == footprint_count})
+    if measured_count >= expected_count:
+        return Figure()
+    return Figure(coverage=f"{measured_count} of {pluralize(expected_count, 'process', 'processes')}", complete=False)
 
 
-def _growth_rows(processes: t.Mapping[tuple[str, str], list[tuple[int, Row]]]) -> t.Iterator[Row]:
+def _growth_rows(processes: t.Mapping[Process, list[tuple[int, ProcessFootprint]]]) -> t.Iterator[Held]:
     """Yield a row with the growth of each resource in each process, if it was measured at least twice."""
     points = {(key, resource): _points(readings, resource) for key, readings in processes.items() for resource in HELD}
     points = {
@@ -226,26 +241,26 @@ def _growth_rows(processes: t.Mapping[tuple[str, str], list[tuple[int, Row]]]) -
             trend = "grows" if require(figure) > 0 else ""
         else:
             rise, low, high = _slope(fitted_points)
-            figure = dict(number(rise, resource.unit, services, low, high))
+            figure = number(rise, resource.unit, services, low, high)
             trend = _trend(fitted_points, resource, sum(other is resource for _key, other in points))
-        yield {
-            "process": key[1],
-            "kind": processes[key][0][1]["kind"],
-            "host": key[0],
-            "what": resource.name,
-            "before": round(series[0][1], 3),
-            "after": round(series[-1][1], 3),
-            "unit": resource.unit,
-            "per_service": figure,
-            "grew": trend == "grows",
-            "fills": trend == "fills up",
-            "points": [[x, round(y, 3)] for x, y in series],
-        }
+        yield Held(
+            process=key[1],
+            kind=processes[key][0][1].kind,
+            host=key[0],
+            what=resource.name,
+            before=round(series[0][1], 3),
+            after=round(series[-1][1], 3),
+            unit=resource.unit,
+            per_service=figure,
+            grew=trend == "grows",
+            fills=trend == "fills up",
+            points=[[x, round(y, 3)] for x, y in series],
+        )
 
 
-def _points(readings: list[tuple[int, Row]], resource: ResourceKind) -> Points:
+def _points(readings: list[tuple[int, ProcessFootprint]], resource: ResourceKind) -> Points:
     return [
-        (total, require(row, resource.name) / resource.size)
+        (total, require(row[resource.name]) / resource.size)
         for total, row in readings
         if row.get(resource.name) is not None
     ]
@@ -304,31 +319,27 @@ def _rises_steadily(points: Points, confidence: float, grain: float) -> bool:
     return mean > quantile((1 + confidence) / 2, len(slopes) - 1) * spread / math.sqrt(len(slopes))
 
 
-def _largest_growth(rows: list[Row]) -> Row | None:
+def _largest_growth(rows: list[Held]) -> Figure | None:
     """Return the largest growth per service of any process, with its confidence bounds ``low`` and ``high``.
 
     ``low`` is positive only if a leak was detected. Growth that levels off is not a leak but could hide one, so it
     raises only ``high``. Return None if no process has a confidence interval, for example after a single round.
     """
-    figures = [tree_at(row, "per_service") for row in rows]
-    lows = [
-        low if row["grew"] else min(low, 0.0)
-        for row, low in ((row, value_at(row, "per_service.low")) for row in rows)
-        if low is not None
-    ]
+    figures = [row.per_service for row in rows]
+    lows = [low if row.grew else min(low, 0.0) for row in rows if (low := row.per_service.low) is not None]
     if not lows:
         return None
-    highs = [high.value for figure in figures if (high := read(figure, "high"))]
-    filling_processes = [row["process"] for row in rows if row["fills"]]
-    return {
-        **({"coverage": f"{filling_processes[0]} fills up"} if filling_processes else {}),
-        "value": max(0.0 if row["fills"] else require(row, "per_service") for row in rows),
-        "unit": figures[0]["unit"],
-        "low": max(lows),
-        "high": max(highs) if len(highs) == len(figures) else None,
-        "n": min(int(require(figure, "n")) for figure in figures),
-    }
+    highs = [figure.high for figure in figures if figure.high is not None]
+    filling_processes = [row.process for row in rows if row.fills]
+    return Figure(
+        coverage=f"{filling_processes[0]} fills up" if filling_processes else ABSENT,
+        value=max(0.0 if row.fills else require(row.per_service) for row in rows),
+        unit=figures[0].unit,
+        low=max(lows),
+        high=max(highs) if len(highs) == len(figures) else None,
+        n=min(int(require(figure.n)) for figure in figures),
+    )
 
 
-def _exact_per_service(count: float, services: int, unit: str) -> Row:
-    return dict(number(count / services, unit, services, count / services, count / services))
+def _exact_per_service(count: float, services: int, unit: str) -> Figure:
+    return number(count / services, unit, services, count / services, count / services)

@@ -10,113 +10,132 @@ import typing as t
 
 from ....module_utils.node.sampler.resource_sampling import PAGE
 from ....module_utils.node.sampler.sampler import FILES, LOG_SOURCE
-from ....module_utils.records.measurement import lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at
+from ....module_utils.records.audit import Disturbance
+from ....module_utils.records.figures import Figure
+from ....module_utils.records.measurement import require
+from ....module_utils.records.measurements.processes import (
+    ProcessRow,
+    SamplerRow,
+)
+from ....module_utils.records.measurements.resources import (
+    Resources,
+)
+from ....module_utils.records.record import ABSENT, NULL
+from ....module_utils.records.sampling import (
+    SamplerResult,
+    WatchedProcess,
+)
+from ....module_utils.records.shapes import load
+from ....module_utils.records.unreadable import Unreadable
 from ....module_utils.stats import starvation
 from ....module_utils.text.host_trouble import by_reason
 from ....module_utils.text.units import pluralize, truncate_list
 from ...display.host_names import folded
-from ...results.model import Measurements
-from .cpu_shortage import small_host
+from .cpu_shortage import delay, most_delayed, small_host
 
 SLACK = 3.0  # seconds at the load's start and end that may go unsampled, due to sample timing
 
 
-Row = Measurements
+Rates = list[tuple[str, Figure]]  # each process's name and growth rate, which is empty if unknown
 
 
 class _Samples:
     """The rows that the samplers returned, and what is missing from them."""
 
     def __init__(self) -> None:
-        self.rows: dict[str, list[Row]] = {"managers": [], "workers": [], "others": [], "sampler": []}
+        self.rows: dict[str, list[ProcessRow]] = {"manager": [], "worker": [], "other": []}
+        self.samplers: list[SamplerRow] = []
         self.unavailable: list[str] = []
-        self.unreadable: list[Row] = []
-        self.lost_nodes: list[Row] = []  # the managers and workers of hosts that did not answer
-        self.expected_nodes: list[Row] = []  # all managers and workers that should have been sampled
+        self.unreadable: list[Unreadable] = []
+        self.lost_nodes: list[WatchedProcess] = []  # the managers and workers of hosts that did not answer
+        self.expected_nodes: list[WatchedProcess] = []  # all managers and workers that should have been sampled
         self._samples_lost = False
 
     @property
-    def nodes(self) -> list[Row]:
+    def nodes(self) -> list[ProcessRow]:
         """The managers and workers that were sampled."""
-        return self.rows["managers"] + self.rows["workers"]
+        return self.rows["manager"] + self.rows["worker"]
 
-    def add(self, result: t.Mapping[str, object]) -> None:
+    def add(self, result: SamplerResult) -> None:
         """Add the result of one host."""
-        host = _host(result)
-        notes = texts_at(result, "unavailable")
-        processes = _warren_processes(result)
-        self.expected_nodes += [row for row in processes if row["name"] not in texts_at(result, "_in_manager")]
-        if result.get("started") and processes:
-            self._samples_lost = self._samples_lost or "rows" not in result or not result["sampler"]
-        if "rows" not in result:
+        host = result.item.host
+        processes = [process for process in result.item.processes if process.kind != "other"]
+        self.expected_nodes += [process for process in processes if process.name not in result._in_manager]
+        if result.started and processes and not result.sampler:
+            self._samples_lost = True
+        if not result.answered:
             self.lost_nodes += processes
             return
-        for row in rows_at(result, "rows"):
-            self.rows[f"{row['kind']}s"].append({**row, "host": host or row["host"]})
-        self.unavailable += notes
-        self.unreadable += [{**row, "host": host} for row in rows_at(result, "unreadable")]
-        if sampler := tree_at(result, "sampler"):
-            self.rows["sampler"].append({**sampler, "host": host or sampler["host"]})
+        for row in result.rows:
+            self.rows[row.kind].append(row | ProcessRow(host=host or row.host))
+        self.unavailable += result.unavailable
+        self.unreadable += [row.on(host) for row in result.unreadable]
+        if result.sampler:
+            self.samplers.append(result.sampler | SamplerRow(host=host or result.sampler.host))
 
     def expected_count(self, kind: str) -> int:
         """Return how many processes of a ``kind``, "manager" or "worker", should have been sampled."""
-        return max(len(self.rows[f"{kind}s"]), sum(row["kind"] == kind for row in self.expected_nodes))
+        return max(len(self.rows[kind]), sum(process.kind == kind for process in self.expected_nodes))
 
     def were_interrupted(self, *, is_partial: bool) -> bool:
         """Return whether samples were lost. ``is_partial`` says that only a part of the load was sampled."""
         if self._samples_lost:
             return True
         # A late start does not count as an interruption: it means that the run was resumed.
-        if is_partial and any(row.get("missed") for row in self.rows["sampler"]):
+        if is_partial and any(row.missed for row in self.samplers):
             return True
-        return any(gap["source"] != LOG_SOURCE for gap in self.unreadable)
+        return any(gap.source != LOG_SOURCE for gap in self.unreadable)
 
 
 def merge_sampler_results(
-    results: t.Iterable[t.Mapping[str, object]],
+    results: t.Iterable[SamplerResult],
     managers: int = 0,
-    load: t.Sequence[float | None] = (None, None),
+    span: t.Sequence[float | None] = (None, None),
     *,
     uncertainty: float = 0.0,
-) -> Measurements:
-    """Merge the ``sampler`` module's results from all hosts. Return {} if no sampler was started.
+) -> Resources:
+    """Merge the ``sampler`` module's results from all hosts. The record is empty if no sampler was started.
 
-    ``load`` is the (start, end) of the load in Unix seconds; either may be None. The results must be on the same
+    ``span`` is the (start, end) of the load in Unix seconds; either may be None. The results must be on the same
     clock, to within ``uncertainty`` seconds.
     Each maximum and count is annotated with its coverage: the processes and the part of the load that were sampled.
-    The result has the key ``interrupted`` if a sampler started but its samples were lost.
     """
-    host_results = [result for result in results if not result.get("skipped")]
+    results = [load(SamplerResult, result) for result in results]
+    host_results = [result for result in results if not result.skipped]
     if not host_results:
-        return {}
+        return Resources()
     samples = _collect(host_results)
-    resources: Measurements = {**samples.rows, "unavailable": samples.unavailable, "unreadable": samples.unreadable}
-    if not_found := [row for result in host_results for row in rows_at(result, "not_found")]:
-        resources["not_found"] = not_found
-    if busy_host := small_host(resources):
-        resources["small_host"] = busy_host
+    resources = Resources(
+        managers=samples.rows["manager"],
+        workers=samples.rows["worker"],
+        others=samples.rows["other"],
+        sampler=samples.samplers,
+        unavailable=samples.unavailable,
+        unreadable=samples.unreadable,
+        not_found=[row for result in host_results for row in result.not_found] or ABSENT,
+    )
+    resources.small_host = small_host(resources) or ABSENT
     nodes = samples.nodes
-    sampled_share = _sampled_fraction(samples.rows["sampler"], load, SLACK + uncertainty)
+    sampled_share = _sampled_fraction(samples.samplers, span, SLACK + uncertainty)
     is_partial = sampled_share is not None and sampled_share < 1
-    expected = {"manager": max(managers, samples.expected_count("manager")), "worker": samples.expected_count("worker")}
-    for kind, count in expected.items():
-        resources[f"{kind}_rss_max"] = _highest_memory_peak(samples.rows[f"{kind}s"], count, kind, sampled_share)
-    resources["container_memory"] = _container_memory_peak(nodes)
-    exited_count = sum(bool(row["ended"] or row["restarts"]) for row in nodes)
-    coverage = _coverage(_count_watched(nodes, not_found), sum(expected.values()), "process", sampled_share)
-    resources["ended"] = {"value": exited_count, "unit": "processes", **coverage} if nodes else None
-    resources |= _log_totals(nodes + samples.rows["others"])
-    resources |= _growth_figures(samples, coverage if is_partial else {})
-    resources["unavailable"] = list(dict.fromkeys(samples.unavailable))
-    _mark_gaps(resources, samples.lost_nodes)
-    if samples.were_interrupted(is_partial=is_partial):
-        resources["interrupted"] = True
+    manager_count, worker_count = max(managers, samples.expected_count("manager")), samples.expected_count("worker")
+    resources.manager_rss_max = _highest_memory_peak(resources.managers, manager_count, "manager", sampled_share)
+    resources.worker_rss_max = _highest_memory_peak(resources.workers, worker_count, "worker", sampled_share)
+    resources.container_memory = _container_memory_peak(nodes)
+    exited_count = sum(bool(row.ended or row.restarts) for row in nodes)
+    coverage = _coverage(_count_watched(resources), manager_count + worker_count, "process", sampled_share)
+    resources.ended = Figure(value=exited_count, unit="processes") | coverage if nodes else NULL
+    resources |= _log_totals(resources, samples.lost_nodes)
+    resources |= _growth_figures(samples, coverage if is_partial else Figure())
+    resources.unavailable = list(dict.fromkeys(samples.unavailable))
+    _mark_gaps(resources)
+    resources.interrupted = samples.were_interrupted(is_partial=is_partial) or ABSENT
     return resources
 
 
-def _collect(host_results: list[t.Mapping[str, object]]) -> _Samples:
+def _collect(host_results: list[SamplerResult]) -> _Samples:
     samples = _Samples()
-    failures = ((_host(result) or "a host", result) for result in host_results if "rows" not in result)
+    failures = ((result.item.host or "a host", result) for result in host_results if not result.answered)
     for trouble in by_reason(failures):
         samples.unavailable.append(f"There is no process data for {folded(trouble.hosts)}: {trouble.reason}.")
     for result in host_results:
@@ -124,104 +143,116 @@ def _collect(host_results: list[t.Mapping[str, object]]) -> _Samples:
     return samples
 
 
-def _count_watched(nodes: list[Row], not_found: list[Row]) -> int:
+def _count_watched(resources: Resources) -> int:
     """Count the processes whose end would be noticed. A metrics page shows a restart, but not that a process ended."""
-    unwatched = {row["name"] for row in not_found}
-    return sum(row["name"] not in unwatched for row in nodes)
+    unwatched = {row.name for row in resources.not_found}
+    return sum(row.name not in unwatched for row in resources.nodes)
 
 
-def _log_totals(rows: list[Row]) -> Measurements:
+def _log_totals(resources: Resources, lost_nodes: list[WatchedProcess]) -> Resources:
     """Return the numbers of errors and warnings in all logs. Both are None if no log was read."""
-    totals: Measurements = {}
-    for level in ("error", "warning"):
-        counts = [int(require(row, f"log.{level}")) for row in rows if row["log"]]
-        totals[f"log_{level}s"] = sum(counts) if counts else None
-    return totals
+    rows = [*resources.nodes, *resources.others]
+    logs = [row.log for row in rows if row.log]
+    if not logs:
+        return Resources(log_errors=None, log_warnings=None)
+    errors, warnings = sum(log.error or 0 for log in logs), sum(log.warning or 0 for log in logs)
+    are_whole = all(row.log and not row.log.lost for row in resources.nodes)
+    if are_whole and not lost_nodes and not _has_gap(resources, rows, "log"):
+        return Resources(log_errors=errors, log_warnings=warnings)
+    partial = Figure(unit="1", low=None, high=None, n=1, coverage="not every log was read in full", complete=False)
+    return Resources(log_errors=Figure(value=errors) | partial, log_warnings=Figure(value=warnings) | partial)
 
 
-def _growth_figures(samples: _Samples, coverage: Measurements) -> Measurements:
+def _growth_figures(samples: _Samples, coverage: Figure) -> Resources:
     """Return each resource's highest growth rate, with ``coverage`` added. Note in ``samples`` what is unknown."""
-    figures: Measurements = {}
-    for name, rates in _growth_rates(samples.nodes, samples.lost_nodes, samples.unavailable).items():
+    memory = [(row.name, row.growth.rate) for row in samples.nodes]
+    memory += [(process.name, Figure()) for process in samples.lost_nodes]
+    open_files = _count_rates(samples, "open files", lambda row: row.open_files, lambda row: row.open_files_growth)
+    goroutines = _count_rates(samples, "goroutines", lambda row: row.goroutines, lambda row: row.goroutines_growth)
+
+    def highest(label: str, rates: Rates) -> Figure:
         growth = _highest_growth_rate(rates)
-        figures[f"{name}_growth"] = growth
-        if not growth:
-            continue
-        growth.update(coverage)
-        if growth["high"] is None:
-            samples.unavailable.append(_unknown_growth_note(name, rates))
-    return figures
+        if growth and growth.high is None:
+            samples.unavailable.append(_unknown_growth_note(label, rates))
+        return growth | coverage if growth else NULL
+
+    return Resources(
+        memory_growth=highest("memory", memory),
+        open_files_growth=highest("open files", open_files),
+        goroutines_growth=highest("goroutines", goroutines),
+    )
 
 
-def worker_rows(resources: Measurements) -> list[Row]:
-    """Return the processes that run containers: the workers and the hybrid managers."""
-    return rows_at(resources, "workers") + [row for row in rows_at(resources, "managers") if row.get("hybrid")]
-
-
-def _mark_gaps(resources: Measurements, lost_nodes: list[Row]) -> None:
-    """Mark a total as incomplete if it depends on an unreadable record, or on a log that was not read in full."""
-    managers, workers, other_processes = (rows_at(resources, kind) for kind in ("managers", "workers", "others"))
-    nodes = managers + workers
-
-    def is_affected(rows: list[Row], *kinds: str) -> bool:
-        return any(
-            gap["host"] in ("", row["host"])
-            and gap["process"] in ("", row["name"])
-            and _affected_data(gap, row) in kinds
-            for gap in rows_at(resources, "unreadable")
-            for row in rows
+def _count_rates(
+    samples: _Samples,
+    label: str,
+    count_of: t.Callable[[ProcessRow], int | None],
+    rate_of: t.Callable[[ProcessRow], Figure],
+) -> Rates:
+    """Return the growth rates of a count. Note in ``samples`` if only managers or only workers report it."""
+    # If no manager reports this metric, do not expect it from managers. The same goes for workers.
+    reporting_kinds = {row.kind for row in samples.nodes if count_of(row) is not None}
+    silent_kinds = {row.kind for row in samples.nodes} - reporting_kinds
+    rates = [(row.name, rate_of(row)) for row in samples.nodes if row.kind not in silent_kinds]
+    rates += [(process.name, Figure()) for process in samples.lost_nodes if process.kind not in silent_kinds]
+    if silent_kinds and _highest_growth_rate(rates):
+        samples.unavailable.append(
+            f"Growth of {label} covers only {min(reporting_kinds)}s: no {min(silent_kinds)} reports this figure."
         )
+    return rates
 
-    gaps = {
-        "manager_rss_max": is_affected(managers, "samples"),
-        "worker_rss_max": is_affected(workers, "samples"),
-        "container_memory": is_affected(worker_rows(resources), "metrics"),
-        **dict.fromkeys(("ended", "memory_growth", "open_files_growth"), is_affected(nodes, "samples")),
-        "goroutines_growth": is_affected(nodes, "samples", "metrics"),
-    }
-    for name, gap in gaps.items():
-        if gap and (total := tree_at(resources, name)):
-            coverage = ", ".join(filter(None, [text_at(total, "coverage"), "unreadable records"]))
-            resources[name] = {**total, "coverage": coverage, "complete": False}
-    if (
-        lost_nodes
-        or is_affected(nodes + other_processes, "log")
-        or any(not row["log"] or lookup(row, "log.lost") for row in nodes)
+
+def worker_rows(resources: Resources) -> list[ProcessRow]:
+    """Return the processes that run containers: the workers and the hybrid managers."""
+    resources = load(Resources, resources)
+    return [*resources.workers, *(row for row in resources.managers if row.hybrid)]
+
+
+def _mark_gaps(resources: Resources) -> None:
+    """Mark each total that depends on an unreadable record as incomplete."""
+    nodes = resources.nodes
+    for total, rows, data in (
+        (resources.manager_rss_max, resources.managers, ["samples"]),
+        (resources.worker_rss_max, resources.workers, ["samples"]),
+        (resources.container_memory, worker_rows(resources), ["metrics"]),
+        (resources.ended, nodes, ["samples"]),
+        (resources.memory_growth, nodes, ["samples"]),
+        (resources.open_files_growth, nodes, ["samples"]),
+        (resources.goroutines_growth, nodes, ["samples", "metrics"]),
     ):
-        for name in ("log_errors", "log_warnings"):
-            if resources[name] is not None:
-                number = {"value": resources[name], "unit": "1", "low": None, "high": None, "n": 1}
-                resources[name] = number | {"coverage": "not every log was read in full", "complete": False}
+        if total and _has_gap(resources, rows, *data):
+            total.coverage = ", ".join(filter(None, [total.coverage, "unreadable records"]))
+            total.complete = False
 
 
-def _affected_data(gap: Row, row: Row) -> str:
+def _has_gap(resources: Resources, rows: t.Sequence[ProcessRow], *data: str) -> bool:
+    """Return whether an unreadable record affects one of these kinds of ``data`` of one of the processes."""
+    return any(
+        gap.host in ("", row.host) and gap.process in ("", row.name) and _affected_data(gap, row) in data
+        for gap in resources.unreadable
+        for row in rows
+    )
+
+
+def _affected_data(gap: Unreadable, row: ProcessRow) -> str:
     """Return which kind of a process's data is affected by an unreadable record: "log", "metrics" or "samples"."""
-    if gap["source"] == LOG_SOURCE:
+    if gap.source == LOG_SOURCE:
         return "log"
     # If a process is sampled only through its metrics page, a damaged page affects all of its samples.
-    return "metrics" if gap["source"] in (PAGE, FILES["metrics"]) and row.get("source") != "metrics" else "samples"
+    return "metrics" if gap.source in (PAGE, FILES["metrics"]) and row.source != "metrics" else "samples"
 
 
-def _host(result: t.Mapping[str, object]) -> str:
-    """Return the inventory name of the host that a loop result belongs to."""
-    return text_at(result, "item.host")
+def largest(rows: t.Sequence[ProcessRow]) -> ProcessRow:
+    """Return the process with the highest peak RSS."""
+    return max(rows, key=lambda row: require(row.rss_peak))
 
 
-def _warren_processes(result: t.Mapping[str, object]) -> list[Row]:
-    """Return the managers and workers that a sampler was asked to watch."""
-    return [process for process in rows_at(result, "item.processes") if process["kind"] != "other"]
+def _highest_memory_peak(rows: t.Sequence[ProcessRow], expected: int, kind: str, share: float | None) -> Figure:
+    """Return the highest peak RSS of any process, or NULL if no process was sampled."""
+    return largest(rows).rss_peak | Figure(n=len(rows)) | _coverage(len(rows), expected, kind, share) if rows else NULL
 
 
-def _highest_memory_peak(rows: list[Row], expected: int, kind: str, share: float | None) -> Measurements | None:
-    """Return the highest peak RSS of any process and the time of that peak, or None if no process was sampled."""
-    if not rows:
-        return None
-    largest_row = max(rows, key=lambda row: require(row, "rss_peak"))
-    peak = {**tree_at(largest_row, "rss_peak"), "n": len(rows), **_coverage(len(rows), expected, kind, share)}
-    return peak | ({"at": largest_row["rss_peak_at"]} if largest_row.get("rss_peak_at") else {})
-
-
-def _coverage(sampled_count: int, expected: int, noun: str, share: float | None) -> Measurements:
+def _coverage(sampled_count: int, expected: int, noun: str, share: float | None) -> Figure:
     """Return the ``coverage`` text and the ``complete`` flag of a measurement.
 
     ``sampled_count`` and ``expected`` are numbers of processes.
@@ -230,35 +261,35 @@ def _coverage(sampled_count: int, expected: int, noun: str, share: float | None)
     text = f"{sampled_count} of {pluralize(expected, noun, 'processes' if noun == 'process' else '')}"
     if share is not None and share < 1:
         text += f", {100 * share:.0f} % of the load"
-    return {"coverage": text, "complete": sampled_count >= expected and (share is None or share >= 1)}
+    return Figure(coverage=text, complete=sampled_count >= expected and (share is None or share >= 1))
 
 
-def _sampled_fraction(samplers: list[Row], load: t.Sequence[float | None], slack: float) -> float | None:
+def _sampled_fraction(samplers: list[SamplerRow], span: t.Sequence[float | None], slack: float) -> float | None:
     """Return the fraction of the load's duration during which all samplers ran, or None if that is unknown."""
-    begin, end = load
-    spans = [(require(row, "began"), require(row, "ended")) for row in samplers if row.get("began") is not None]
+    begin, end = span
+    spans = [(row.began, require(row.ended)) for row in samplers if row.began is not None]
     if begin is None or not spans:
         return None
     # If the load has no end time (its services were never deleted), expect samples until the results were collected.
-    collection_times = [require(row, "ended") + require(row, "missed") for row in samplers if row.get("missed")]
+    collection_times = [require(row.ended) + row.missed for row in samplers if row.missed]
     until = end if end is not None else max([begin, *collection_times])
-    last_start, first_end = max(span[0] for span in spans), min(span[1] for span in spans)
+    last_start, first_end = max(began for began, _ended in spans), min(ended for _began, ended in spans)
     if last_start <= begin + slack and first_end >= until - slack:
         return 1.0
     return min(0.99, max(0.0, min(first_end, until) - max(last_start, begin)) / max(until - begin, SLACK))
 
 
-def _container_memory_peak(rows: list[Row]) -> Measurements | None:
-    """Return the peak memory of all workers' containers, including their shims, or None if none were sampled."""
-    usages = [tree_at(row, "containers") for row in rows if row.get("containers")]
+def _container_memory_peak(rows: list[ProcessRow]) -> Figure:
+    """Return the peak memory of all workers' containers, including their shims, or NULL if none were sampled."""
+    usages = [row.containers for row in rows if row.containers]
     if not usages:
-        return None
-    size = sum(require(usage, name) for usage in usages for name in ("memory_peak", "shims_peak"))
-    count = sum(int(require(usage, "count_peak")) for usage in usages)
-    return {"value": round(size, 1), "unit": "MB", "low": None, "high": None, "n": count}
+        return NULL
+    size = sum(require(peak) for usage in usages for peak in (usage.memory_peak, usage.shims_peak))
+    count = sum(int(require(usage.count_peak)) for usage in usages)
+    return Figure(value=round(size, 1), unit="MB", low=None, high=None, n=count)
 
 
-def _highest_growth_rate(rates: list[tuple[str, Row]]) -> Row | None:
+def _highest_growth_rate(rates: Rates) -> Figure | None:
     """Return the highest growth rate of any process, or None if it is unknown.
 
     If some processes have no known rate, the result is only a lower bound, so it can fail an objective but not pass it.
@@ -267,66 +298,37 @@ def _highest_growth_rate(rates: list[tuple[str, Row]]) -> Row | None:
     known_rates = [rate for _name, rate in rates if rate]
     if not known_rates:
         return None
-    low = max((bound.value for rate in known_rates if (bound := read(rate, "low"))), default=None)
+    low = max((rate.low for rate in known_rates if rate.low is not None), default=None)
     if len(known_rates) < len(rates) and (low is None or low <= 0):
         return None
-    highs = [bound.value for rate in known_rates if (bound := read(rate, "high"))]
-    return {
-        "value": max(map(require, known_rates)),
-        "unit": known_rates[0]["unit"],
-        "low": low,
-        "high": max(highs) if len(highs) == len(rates) else None,
-        "n": min(int(require(rate, "n")) for rate in known_rates),
-    }
+    highs = [rate.high for rate in known_rates if rate.high is not None]
+    return Figure(
+        value=max(map(require, known_rates)),
+        unit=known_rates[0].unit,
+        low=low,
+        high=max(highs) if len(highs) == len(rates) else None,
+        n=min(int(require(rate.n)) for rate in known_rates),
+    )
 
 
-def _unknown_growth_note(resource: str, rates: list[tuple[str, Row]]) -> str:
+def _unknown_growth_note(label: str, rates: Rates) -> str:
     unknown_names = [name for name, rate in rates if not rate]
     return (
-        f"Growth of {_label(resource)} of {truncate_list(unknown_names, 1)} is unknown, so the true growth may be "
+        f"Growth of {label} of {truncate_list(unknown_names, 1)} is unknown, so the true growth may be "
         "higher than reported."
     )
 
 
-def _label(name: str) -> str:
-    return name.replace("_", " ")
-
-
-def disturbance(resources: Measurements) -> Measurements:
-    """Return the CPU wait of the most starved manager and a message about it, or {} if none was starved.
+def disturbance(resources: Resources) -> Disturbance:
+    """Return the CPU wait of the most starved manager and a message about it. It is empty if none was starved.
 
     The wait includes time taken by other programs on the host and by other virtual machines (steal time).
     """
-    rows = rows_at(resources, "managers")
-    stolen = {text_at(row, "name"): value_at(row, "stolen") or 0.0 for row in rows}
-    waits = {text_at(row, "name"): (value_at(row, "disturbed") or 0.0) + stolen[text_at(row, "name")] for row in rows}
-    name = max(waits, key=waits.__getitem__, default="")
-    if not name or not starvation.is_starved(waits[name] / 1e3):
-        return {}
-    sentence = starvation.describe_wait(name, waits[name] / 1e3, caused_by_run="small_host" in resources)
-    fractions = {"disturbed": waits[name] / 1e3}
-    if stolen[name] >= 1:
-        if 2 * stolen[name] > waits[name]:
-            sentence += ", mostly in other virtual machines (steal time)"
-        fractions["stolen"] = stolen[name] / 1e3
-    return {**fractions, "disturbance": sentence}
-
-
-def _growth_rates(nodes: list[Row], lost_nodes: list[Row], unavailable: list[str]) -> dict[str, list[tuple[str, Row]]]:
-    """Return (process, growth rate) pairs by resource.
-
-    Add a note to ``unavailable`` for each resource that only managers or only workers report.
-    """
-    rates = {"memory": [(text_at(row, "name"), tree_at(row, "growth.rate")) for row in nodes + lost_nodes]}
-    for name in ("open_files", "goroutines"):
-        # If no manager reports this metric, do not expect it from managers. The same goes for workers.
-        reporting_kinds = {text_at(row, "kind") for row in nodes if row.get(name) is not None}
-        silent_kinds = {text_at(row, "kind") for row in nodes} - reporting_kinds
-        rows = (row for row in nodes + lost_nodes if row["kind"] not in silent_kinds)
-        rates[name] = [(text_at(row, "name"), tree_at(row, f"{name}_growth")) for row in rows]
-        if silent_kinds and _highest_growth_rate(rates[name]):
-            unavailable.append(
-                f"Growth of {_label(name)} covers only {min(reporting_kinds)}s: "
-                f"no {min(silent_kinds)} reports this figure."
-            )
-    return rates
+    manager = most_delayed(resources)
+    waited, stolen = delay(manager), manager.stolen.value or 0.0
+    if not manager or not starvation.is_starved(waited / 1e3):
+        return Disturbance()
+    sentence = starvation.describe_wait(manager.name, waited / 1e3, caused_by_run=bool(resources.small_host))
+    if stolen >= 1 and 2 * stolen > waited:
+        sentence += ", mostly in other virtual machines (steal time)"
+    return Disturbance(disturbed=waited / 1e3, stolen=stolen / 1e3 if stolen >= 1 else ABSENT, disturbance=sentence)

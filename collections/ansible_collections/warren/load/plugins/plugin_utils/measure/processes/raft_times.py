@@ -10,35 +10,37 @@ from itertools import pairwise
 
 from ....module_utils.api.timers import HEARTBEAT
 from ....module_utils.node.sampler import counters
-from ....module_utils.records.measurement import text_at, tree_at, value_at
-from ...results.model import Measurements
+from ....module_utils.records.measurements.processes import (
+    ProcessRow,
+)
+from ....module_utils.records.shapes import load
 
 COMMIT = "warren_raft_commit_duration_seconds"  # time from starting a write to applying it, with queueing
 APPLY = "warren_raft_apply_duration_seconds"  # the time to write one entry to the database
 SYNCS_PER_COMMIT = 4  # at most: two for the Raft log, and two for the database
 
 
-def seconds_syncing(manager: Measurements) -> float:
+def seconds_syncing(manager: ProcessRow) -> float:
     """Return the seconds in which a manager may have spent at least half its time on syncs. Needs its ``counters``."""
-    per_commit = SYNCS_PER_COMMIT * (value_at(manager, "disk.sync_p50") or 0.0) / 1e3
-    intervals = (pair for series in counters.decode(text_at(manager, "counters.commits")) for pair in pairwise(series))
+    per_commit = SYNCS_PER_COMMIT * (manager.disk.sync_p50.value or 0.0) / 1e3
+    intervals = (pair for series in counters.decode(manager.counters.commits) for pair in pairwise(series))
     return sum(
         end - start for (start, before), (end, after) in intervals if 2 * per_commit * (after - before) >= end - start
     )
 
 
-def histogram_mean_ms(manager: Measurements, histogram: str) -> float | None:
+def histogram_mean_ms(manager: ProcessRow, histogram: str) -> float | None:
     """Return the mean of a manager's Raft histogram during the run, in ms.
 
     Return None if the histogram is missing or the manager restarted.
     """
+    manager = load(ProcessRow, manager)
     increases = []
     for part in ("sum", "count"):
-        series = tree_at(tree_at(manager, "metrics").get(f"{histogram}_{part}"))
-        start, end, largest = (value_at(series, name) for name in ("start", "end", "max"))
-        if start is None or end is None or end != largest:
+        series = manager.metrics.get(f"{histogram}_{part}")
+        if series is None or series.end != series.max:
             return None
-        increases.append(end - start)
+        increases.append(series.end - series.start)
     return 1e3 * increases[0] / increases[1] if increases[1] > 0 else None
 
 

@@ -5,60 +5,70 @@
 
 from __future__ import annotations
 
-import typing as t
 from collections.abc import Sequence
 
 from ....module_utils.node.faults.fault_kinds import FATAL
-from ....module_utils.node.processes.start_crash import StartCrash
-from ....module_utils.records.measurement import count_at, rows_at, text_at, tree_at
+from ....module_utils.records.figures import Figure
+from ....module_utils.records.measurements.resources import (
+    Resources,
+)
+from ....module_utils.records.measurements.start import StartCrashRow
+from ....module_utils.records.measurements.tree import Measurements
+from ....module_utils.records.record import ABSENT
+from ....module_utils.records.shapes import load
 from ....module_utils.text.units import all_of, truncate_list
 from ...results import node_logs
-from ...results.model import Measurements
 from ..faults.fault_exits import own_exits
 
 FINDING = "start-crash"
 
 
-def recorded(measurements: object) -> list[StartCrash]:
-    return t.cast("list[StartCrash]", rows_at(measurements, "start_crashes"))
+def recorded(measurements: Measurements) -> list[StartCrashRow]:
+    measurements = Measurements(**measurements)  # type: ignore[arg-type]
+    return [load(StartCrashRow, crash) for crash in measurements.start_crashes]
 
 
-def counted(measurements: Measurements, crashes: Sequence[StartCrash]) -> Measurements:
+def counted(measurements: Measurements, crashes: Sequence[StartCrashRow]) -> Measurements:
     """Return the measurements that record ``crashes``, and that count them among the crashes that the samplers saw."""
-    updates: Measurements = {"start_crashes": list(crashes)} if crashes else {}
-    resources = tree_at(measurements, "resources")
-    killed_nodes = {fault["target"] for fault in rows_at(measurements, "faults.faults") if fault["kind"] in FATAL}
-    rows = rows_at(resources, "managers") + rows_at(resources, "workers")
-    exited_nodes = {text_at(row, "name") for row in rows if any(own_exits(row, measurements))}
-    unsampled_nodes = {crash["node"] for crash in crashes} - exited_nodes - killed_nodes
+    measurements = Measurements(**measurements)  # type: ignore[arg-type]
+    crashes = [load(StartCrashRow, crash) for crash in crashes]
+    updates = Measurements(start_crashes=list(crashes) or ABSENT)
+    resources = measurements.resources
+    killed_nodes = {fault.target for fault in measurements.faults.faults if fault.kind in FATAL}
+    exited_nodes = {row.name for row in resources.nodes if any(own_exits(row, measurements))}
+    unsampled_nodes = {crash.node for crash in crashes} - exited_nodes - killed_nodes
+
+    def with_unsampled(total: Figure) -> Figure:
+        return total | Figure(value=(total.value or 0) + len(unsampled_nodes)) if total else ABSENT
+
     if exited_nodes | unsampled_nodes and resources:
-        totals = {
-            name: total | {"value": (count_at(total, "value") or 0) + len(unsampled_nodes)}
-            for name in ("ended", "crashed")
-            if (total := tree_at(resources, name))
-        }
-        updates["resources"] = resources | totals | {"crashed_nodes": sorted(exited_nodes | unsampled_nodes)}
+        updates.resources = resources | Resources(
+            ended=with_unsampled(resources.ended),
+            crashed=with_unsampled(resources.crashed),
+            crashed_nodes=sorted(exited_nodes | unsampled_nodes),
+        )
     return updates
 
 
-def distinct(measurements: object) -> list[StartCrash]:
+def distinct(measurements: Measurements) -> list[StartCrashRow]:
     """Return one crash for each stack, because a hundred workers may share one. Its ``node`` names them."""
-    by_stack: dict[tuple[object, ...], list[StartCrash]] = {}
+    by_stack: dict[tuple[object, ...], list[StartCrashRow]] = {}
     for crash in recorded(measurements):
-        by_stack.setdefault(tuple(crash["stack"]) or (crash["code"],), []).append(crash)
-    return [{**group[0], "node": _node_names_text(group)} for group in by_stack.values()]
+        by_stack.setdefault(tuple(crash.stack) or (crash.code,), []).append(crash)
+    return [load(StartCrashRow, {**group[0], "node": _node_names_text(group)}) for group in by_stack.values()]
 
 
-def _node_names_text(crashes: Sequence[StartCrash]) -> str:
-    names = sorted(crash["node"] for crash in crashes)
+def _node_names_text(crashes: Sequence[StartCrashRow]) -> str:
+    names = sorted(crash.node for crash in crashes)
     return truncate_list(names, 2) if len(names) > 3 else all_of(names)
 
 
-def title(crash: StartCrash) -> str:
-    code, headline = crash["code"], f"{crash['node']} crashed at start-up"
-    if crash["stack"]:
-        defect_note = " in every attempt (start-panic)" if crash["known"] else ""
-        return f"{headline}{defect_note}: {crash['stack'][0]}"
+def title(crash: StartCrashRow) -> str:
+    crash = load(StartCrashRow, crash)
+    code, headline = crash.code, f"{crash.node} crashed at start-up"
+    if crash.stack:
+        defect_note = " in every attempt (start-panic)" if crash.known else ""
+        return f"{headline}{defect_note}: {crash.stack[0]}"
     return headline if code is None else f"{headline}, with {'signal' if code < 0 else 'exit code'} {abs(code)}"
 
 
@@ -71,14 +81,16 @@ def advice(stack: Sequence[str]) -> str:
     return f"Look at {stack[1]}." if stack[1:] else ""
 
 
-def evidence(crash: StartCrash) -> list[str]:
-    return frames(crash["stack"]) or [f"its log says: {line.strip()}" for line in crash["last_lines"]]
+def evidence(crash: StartCrashRow) -> list[str]:
+    crash = load(StartCrashRow, crash)
+    return frames(crash.stack) or [f"its log says: {line.strip()}" for line in crash.last_lines]
 
 
-def log_place(crash: StartCrash, kept_logs: Sequence[str]) -> list[str]:
-    place = node_logs.place(kept_logs, crash["node"], crash.get("log", ""), crash.get("host", ""))
+def log_place(crash: StartCrashRow, kept_logs: Sequence[str]) -> list[str]:
+    crash = load(StartCrashRow, crash)
+    place = node_logs.place(kept_logs, crash.node, crash.log, crash.host)
     return [f"Its log is {place}."] if place else []
 
 
-def text(crash: StartCrash) -> str:
+def text(crash: StartCrashRow) -> str:
     return "\n  ".join([title(crash), *evidence(crash)])

@@ -17,13 +17,23 @@ import typing as t
 from ....module_utils.api.known_defects import HEARTBEATS
 from ....module_utils.api.timers import HEARTBEAT
 from ....module_utils.node.sampler import counters
-from ....module_utils.records.measurement import count_at, rows_at, text_at, tree_at, value_at
+from ....module_utils.records.figures import Figure
+from ....module_utils.records.measurement import value_of
+from ....module_utils.records.measurements.processes import (
+    ProcessRow,
+)
+from ....module_utils.records.measurements.resources import (
+    Cost,
+    Resources,
+    Waste,
+)
+from ....module_utils.records.measurements.tree import Measurements
+from ....module_utils.records.record import ABSENT
 from ....module_utils.stats.summaries import number
-from ...results.model import Measurements
 from .heartbeat_commits import COMMITS_PER_CONTAINER, commits_at
 
 if t.TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
+    from collections.abc import Collection, Iterable, Iterator
 
 Series = list[tuple[float, float]]
 KB, MB = 1 << 10, 1 << 20
@@ -56,75 +66,88 @@ class _Interval(t.NamedTuple):
     commits: float
 
 
-def costs(resources: Measurements) -> Measurements:
-    """Return the highest cost of any manager and of any worker, under keys such as ``manager_written``."""
-    paths = {"written": "disk.written", "folder_growth": "disk.folder_growth", "log": "log.size"}
-    highest: Measurements = {}
-    for kind, (name, path) in itertools.product(("manager", "worker"), paths.items()):
-        process_costs = [cost for row in rows_at(resources, f"{kind}s") if (cost := tree_at(row, path))]
-        if process_costs:
-            highest[f"{kind}_{name}"] = max(process_costs, key=lambda cost: value_at(cost) or 0.0)
-    return highest
+def costs(resources: Resources) -> Cost:
+    """Return the highest costs of any manager and of any worker."""
+    return Cost(
+        manager_written=_highest(row.disk.written for row in resources.managers),
+        manager_folder_growth=_highest(row.disk.folder_growth for row in resources.managers),
+        manager_log=_highest(row.log.size for row in resources.managers),
+        worker_written=_highest(row.disk.written for row in resources.workers),
+        worker_folder_growth=_highest(row.disk.folder_growth for row in resources.workers),
+        worker_log=_highest(row.log.size for row in resources.workers),
+    )
 
 
-def find_waste(
-    resources: Measurements,
-    measurements: Measurements,
-    fixed: Collection[str] = (),
-) -> list[Measurements]:
+def _highest(figures: Iterable[Figure]) -> Figure:
+    return max(filter(None, figures), key=lambda figure: figure.value or 0.0, default=ABSENT)
+
+
+def find_waste(resources: Resources, measurements: Measurements, fixed: Collection[str] = ()) -> list[Waste]:
     """Return a row for each cost of a process that exceeds its allowance. ``resources`` must have its counters."""
-    began = value_at(measurements, "create.first_sent")
-    waste: list[Measurements] = []
-    for row in (*rows_at(resources, "managers"), *rows_at(resources, "workers")) if began else ():
-        cpu, start = _series(row, "cpu"), began or 0.0
-        if cpu and not row["restarts"]:
-            work = _work(row, measurements, max(0.0, cpu[-1][0] - start), fixed)
-            for cost_name, used, allowed, unit in (
+    measurements = Measurements(**measurements)  # type: ignore[arg-type]
+    start = measurements.create.first_sent
+    if not start:
+        return []
+    waste = []
+    for row in resources.nodes:
+        cpu = _series(row.counters.cpu)
+        if not cpu or row.restarts:
+            continue
+        work = _work(row, measurements, max(0.0, cpu[-1][0] - start), fixed)
+        waste += [
+            Waste(
+                process=row.name,
+                what=what,
+                used=number(used, unit),
+                allowed=number(allowed, unit),
+                calls=round(work.calls),
+                listed=round(work.listed),
+                commits=round(work.commits),
+                records=round(work.records),
+            )
+            for what, used, allowed, unit in (
                 *_cpu_costs(row, cpu, start, work),
                 *_disk_and_log_costs(row, start, work),
-            ):
-                if used > allowed:
-                    amounts = {"used": number(used, unit), "allowed": number(allowed, unit)}
-                    counts = {name: round(amount) for name, amount in work._asdict().items()}
-                    waste.append({"process": row["name"], "what": cost_name, **amounts, **counts})
+            )
+            if used > allowed
+        ]
     return waste
 
 
-def _series(row: Measurements, name: str) -> Series:
-    return next(iter(counters.decode(text_at(row, f"counters.{name}"))), [])
+def _series(counter: str) -> Series:
+    return next(iter(counters.decode(counter)), [])
 
 
-def _work(row: Measurements, measurements: Measurements, seconds: float, fixed: Collection[str]) -> _Work:
-    services = count_at(measurements, "create.created") or 0
-    containers = max(
-        count_at(measurements, "await.expected") or 0, count_at(measurements, "cleanup.containers_found") or 0
-    )
-    if row["kind"] == "worker":
-        hosted_containers = count_at(row, "containers.count_peak") or containers
+def _work(row: ProcessRow, measurements: Measurements, seconds: float, fixed: Collection[str]) -> _Work:
+    services = measurements.create.created or 0
+    containers = max(measurements.await_.expected or 0, measurements.cleanup.containers_found or 0)
+    if row.kind == "worker":
+        hosted_containers = row.containers.count_peak or containers
         return _Work(seconds, 0, hosted_containers, hosted_containers)
-    calls = {(rpc["caller"], rpc["method"]): count_at(rpc, "calls") or 0 for rpc in rows_at(measurements, "rpcs.rows")}
+    calls = {(rpc.caller, rpc.method): rpc.calls for rpc in measurements.rpcs.rows}
     # A manager may scan all containers to answer one worker's poll.
     sizes = {"ListServices": services, "ListContainers": containers}
-    listed_records = sum(count * sizes.get(str(method), 0) for (_caller, method), count in calls.items())
-    commit_series = _series(row, "commits")
+    listed_records = sum(count * sizes.get(method, 0) for (_caller, method), count in calls.items())
+    commit_series = _series(row.counters.commits)
     # The known defect `heartbeats` adds a commit for each container in each heartbeat. Those count unless it is fixed.
     commit_count = commit_series[-1][1] - commit_series[0][1] if commit_series[1:] else containers * seconds / HEARTBEAT
     if HEARTBEATS.id in fixed:
-        heartbeats = (count_at(measurements, "await.nodes_ready") or 0) * seconds / HEARTBEAT
-        replaced = count_at(measurements, "failing.ended", "retired.observed") or 0
+        heartbeats = (measurements.await_.nodes_ready or 0) * seconds / HEARTBEAT
+        replaced = (value_of(measurements.failing.ended) or 0) + (value_of(measurements.retired.observed) or 0)
         needed_commits = sum(calls.values()) + heartbeats + COMMITS_PER_CONTAINER * (containers + replaced)
         commit_count = min(commit_count, needed_commits) if commit_series[1:] else needed_commits
     return _Work(sum(calls.values()), listed_records, commit_count, services + containers)
 
 
-def _cpu_costs(row: Measurements, cpu: Series, start: float, work: _Work) -> Iterator[tuple[str, float, float, str]]:
+def _cpu_costs(row: ProcessRow, cpu: Series, start: float, work: _Work) -> Iterator[tuple[str, float, float, str]]:
     """Yield (name, used, allowed, unit) for the CPU use before and during the load, in percent of a core."""
     split = max(1, bisect.bisect(cpu, (start, 0.0)))
     idle_rate, load_rate = _rate(cpu[:split]), _rate(cpu[split - 1 :])
     if idle_rate is not None:
         # A cluster that is not empty has services, and commits for the containers in its heartbeats.
-        commit_rate = _rate([point for point in _series(row, "commits") if point[0] <= start]) or 0.0
-        records = (value_at(row, "metrics.warren_services_total.start") or 0.0) + commit_rate * HEARTBEAT
+        commit_rate = _rate([point for point in _series(row.counters.commits) if point[0] <= start]) or 0.0
+        services = row.metrics.get("warren_services_total")
+        records = (services.start if services else 0.0) + commit_rate * HEARTBEAT
         yield (
             "idle_cpu",
             100 * idle_rate,
@@ -138,8 +161,8 @@ def _cpu_costs(row: Measurements, cpu: Series, start: float, work: _Work) -> Ite
             + work.records * CORES_PER_RECORD
             + work_seconds / (cpu[-1][0] - cpu[split - 1][0])
         )
-        if row.get("hybrid"):  # it also does a worker's job
-            allowed += IDLE_CORES + (count_at(row, "containers.count_peak") or 0) * CORES_PER_RECORD
+        if row.hybrid:  # it also does a worker's job
+            allowed += IDLE_CORES + (row.containers.count_peak or 0) * CORES_PER_RECORD
         yield "cpu", 100 * load_rate, 100 * allowed, "%"
 
 
@@ -148,28 +171,28 @@ def _rate(points: Series) -> float | None:
     return (points[-1][1] - points[0][1]) / seconds if seconds >= MIN_SECONDS else None
 
 
-def _disk_and_log_costs(row: Measurements, start: float, work: _Work) -> Iterator[tuple[str, float, float, str]]:
+def _disk_and_log_costs(row: ProcessRow, start: float, work: _Work) -> Iterator[tuple[str, float, float, str]]:
     """Yield (name, used, allowed, unit) for the growth of the data folder, the bytes written and the log."""
-    if (growth_mb := value_at(row, "disk.folder_growth")) is not None:
+    if (growth_mb := row.disk.folder_growth.value) is not None:
         yield "folder_growth", growth_mb, (FOLDER_SLACK + work.commits * FOLDER_PER_COMMIT) / MB, "MB"
-    if (written_mb := value_at(row, "disk.written")) is not None:
+    if (written_mb := row.disk.written.value) is not None:
         per_commit = min(MAX_WRITTEN_PER_COMMIT, WRITTEN_FACTOR * _usual_write(row, start))
         yield "written", written_mb, written_mb - (_excess_writes(row, work, per_commit) - WRITTEN_SLACK) / MB, "MB"
-    if (log_kb := value_at(row, "log.size")) is not None:
+    if (log_kb := row.log.size.value) is not None:
         yield "log", log_kb * KB / MB, (LOG_SLACK + (work.calls + work.commits) * LOG_PER_EVENT) / MB, "MB"
 
 
-def _intervals(row: Measurements) -> list[_Interval]:
+def _intervals(row: ProcessRow) -> list[_Interval]:
     """Return what happened between each two answered scrapes, or [] if commits were not counted.
 
     The bytes written are also read when a busy manager does not answer a scrape. Its commits are unknown at that time.
     """
-    commits = _series(row, "commits")
+    commits = _series(row.counters.commits)
     # The commits are recorded only when they change, but the allocations at every answer.
-    answer_times = sorted(when for when, _value in (*commits, *_series(row, "allocated")))
+    answer_times = sorted(when for when, _value in (*commits, *_series(row.counters.allocated)))
     totals = [
         (when, written, commits_at(commits, when))
-        for when, written in (_series(row, "written") if commits[1:] else ())
+        for when, written in (_series(row.counters.written) if commits[1:] else ())
         if bisect.bisect(answer_times, when - 0.5) < bisect.bisect(answer_times, when + 0.5)
     ]
     return [
@@ -178,7 +201,7 @@ def _intervals(row: Measurements) -> list[_Interval]:
     ]
 
 
-def _usual_write(row: Measurements, start: float) -> float:
+def _usual_write(row: ProcessRow, start: float) -> float:
     """Return the bytes that a commit usually wrote. That depends on the file system, so it is measured.
 
     The background write rate, as measured before the load without the commits, is subtracted.
@@ -198,7 +221,7 @@ def _usual_write(row: Measurements, start: float) -> float:
     return statistics.median(sizes or [MAX_WRITTEN_PER_COMMIT])
 
 
-def _excess_writes(row: Measurements, work: _Work, per_commit: float) -> float:
+def _excess_writes(row: ProcessRow, work: _Work, per_commit: float) -> float:
     """Return the bytes written beyond ``per_commit`` for each commit.
 
     Each interval between two scrapes is checked separately, so that quiet periods cannot hide a burst. For example, if
@@ -206,5 +229,5 @@ def _excess_writes(row: Measurements, work: _Work, per_commit: float) -> float:
     the excess of 85 MB is more than the spare 64 MB (WRITTEN_SLACK), and is reported.
     """
     intervals = [(interval.size, interval.commits) for interval in _intervals(row)]
-    whole_run = [((value_at(row, "disk.written") or 0.0) * MB, work.commits)]
+    whole_run = [((row.disk.written.value or 0.0) * MB, work.commits)]
     return sum(max(0.0, size - commits * per_commit) for size, commits in intervals or whole_run)

@@ -16,6 +16,7 @@ from ....module_utils.judge.causes import PHASE_FAMILIES
 from ....module_utils.records.measurement import rows_at, texts_at, tree_at, value_at
 from ....module_utils.records.measurements import tree
 from ....module_utils.records.measurements.profiles import ProfileReport, Site
+from ....module_utils.records.measurements.resources import Resources
 from ....module_utils.records.shapes import load
 from ....module_utils.records.step import StepRecord
 from ...measure import bed_failures, defects, published_targets
@@ -82,7 +83,9 @@ def fold(
     """
     observations = observations or Observations()
     samplers = list(own_kills.without_own_kills(observations.samplers, observations.removed))
-    observations = dataclasses.replace(observations, samplers=samplers)
+    observations = dataclasses.replace(
+        observations, samplers=samplers, resources=load(Resources, observations.resources)
+    )
     records = {key: load(StepRecord, record) for key, record in records.items()}
     records = stops.with_deferred_stops(fault_episodes.without_aftermath(steps, records))
     results = by_phase(steps, records)
@@ -257,7 +260,7 @@ def _cost(run: FoldInput) -> Measurements:
     manager_count = max(observations.managers, len(run.records.get("preflight", {}).get("managers") or []))
     per_call = cost.cost_per_call(
         calls,
-        rows_at(observations.resources, "managers"),
+        observations.resources.managers,
         manager_count,
         observations.uncertainties | {observations.generator: 0.0},
     )

@@ -5,54 +5,71 @@
 
 from __future__ import annotations
 
-from ....module_utils.records.measurement import read, rows_at, tree_at, value_at
+from collections.abc import Sequence
+
+from ....module_utils.records.figures import Figure
+from ....module_utils.records.measurement import read, rows_at, tree_at
+from ....module_utils.records.measurements.processes import (
+    PeakPhase,
+    ProcessRow,
+)
+from ....module_utils.records.measurements.resources import (
+    Resources,
+)
+from ....module_utils.records.measurements.tree import Measurements
+from ....module_utils.records.record import ABSENT, NULL
+from ....module_utils.records.shapes import load
+from ...measure.processes.process_figures import largest
 from ...measure.processes.raft_times import seconds_syncing
 from ...phases import PHASES
-from ...results.model import Measurements
 
-Row = Measurements
 BEGINS = {name: phase.begins for name, phase in PHASES.items() if phase.begins} | {
     "cleanup": ("cleanup", "first_delete")
 }
 """For each phase, the measurement and the key that hold its start time."""
 
-PEAKS = ("rss", "cpu_share", "goroutines")  # the metrics whose peak time is recorded, as <metric>_peak_at
 
-
-def annotate_peaks(resources: Measurements, measurements: Measurements) -> Measurements:
+def annotate_peaks(resources: Resources, measurements: Measurements) -> Resources:
     """Return a copy of ``resources`` in which each peak is annotated with the phase during which it occurred."""
-    peaks: Measurements = {}
-    annotated: Measurements = {**resources, "peaks": peaks}
-    for kind in ("manager", "worker"):
-        peak = dict(tree_at(annotated, f"{kind}_rss_max"))
-        peak_phase = _phase_at(value_at(peak.pop("at", None)), measurements)
-        if peak_phase:
-            peaks[kind] = peak_phase
-            peak["coverage"] = f"{peak['coverage']}, most in {peak_phase['phase']} after {peak_phase['after']:.0f} s"
-        annotated[f"{kind}_rss_max"] = peak or None
-        if rows := rows_at(annotated, f"{kind}s"):
-            annotated[f"{kind}s"] = [{**_without_series(row), "peaks": _peaks(row, measurements)} for row in rows]
-    if rows := rows_at(annotated, "others"):
-        annotated["others"] = [_without_series(row) for row in rows]
-    return annotated
+    resources = load(Resources, resources)
+    peaks: dict[str, PeakPhase] = {}
+
+    def highest(kind: str, peak: Figure, rows: Sequence[ProcessRow]) -> Figure:
+        peak_phase = _phase_at(largest(rows).rss_peak_at, measurements) if peak and rows else None
+        if not peak_phase:
+            return peak or NULL
+        peaks[kind] = peak_phase
+        return peak | Figure(coverage=f"{peak.coverage}, most in {peak_phase.phase} after {peak_phase.after:.0f} s")
+
+    def with_peaks(row: ProcessRow) -> ProcessRow:
+        return _without_series(row) | ProcessRow(peaks=_peaks(row, measurements))
+
+    return resources | Resources(
+        peaks=peaks,
+        manager_rss_max=highest("manager", resources.manager_rss_max, resources.managers),
+        worker_rss_max=highest("worker", resources.worker_rss_max, resources.workers),
+        managers=list(map(with_peaks, resources.managers)) or ABSENT,
+        workers=list(map(with_peaks, resources.workers)) or ABSENT,
+        others=list(map(_without_series, resources.others)) or ABSENT,
+    )
 
 
-def _without_series(row: Row) -> Row:
+def _without_series(row: ProcessRow) -> ProcessRow:
     """Return a process's row without its time series, which are too long for results.json."""
-    scalars = {key: value for key, value in row.items() if key not in ("cpu_wait", "counters")}
     sync_seconds = seconds_syncing(row)
-    return scalars | ({"seconds_syncing": round(sync_seconds, 1)} if sync_seconds else {})
+    scalars = row | ProcessRow(seconds_syncing=round(sync_seconds, 1) if sync_seconds else ABSENT)
+    scalars.cpu_wait = scalars.counters = ABSENT
+    return scalars
 
 
-def _peaks(row: Row, measurements: Measurements) -> dict[str, Row]:
+def _peaks(row: ProcessRow, measurements: Measurements) -> dict[str, PeakPhase]:
     """Return the phase of each of a process's peaks, by metric. See _phase_at()."""
-    return {
-        name: peak_phase for name in PEAKS if (peak_phase := _phase_at(value_at(row, f"{name}_peak_at"), measurements))
-    }
+    moments = {"rss": row.rss_peak_at, "cpu_share": row.cpu_share_peak_at, "goroutines": row.goroutines_peak_at}
+    return {name: peak_phase for name, moment in moments.items() if (peak_phase := _phase_at(moment, measurements))}
 
 
-def _phase_at(moment: float | None, measurements: Measurements) -> Measurements | None:
-    """Return the phase that started last before the Unix time ``moment``, as ``{phase, after}``, or None.
+def _phase_at(moment: float | None, measurements: Measurements) -> PeakPhase | None:
+    """Return the phase that started last before the Unix time ``moment``, or None.
 
     ``after`` is the number of seconds from the phase's start to ``moment``.
     """
@@ -66,4 +83,4 @@ def _phase_at(moment: float | None, measurements: Measurements) -> Measurements 
     if not earlier_starts:
         return None
     started, phase = max(earlier_starts)
-    return {"phase": phase, "after": round(moment - started, 1)}
+    return PeakPhase(phase=phase, after=round(moment - started, 1))

@@ -12,9 +12,14 @@ from ansible_collections.warren.load.plugins.module_utils.generator.engine.calls
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.generator_audit import Stalls
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
 from ansible_collections.warren.load.plugins.plugin_utils.measure.calls import replies
-from ansible_collections.warren.load.plugins.plugin_utils.measure.processes import cpu_waits, process_figures
+from ansible_collections.warren.load.plugins.plugin_utils.measure.processes import cpu_waits
 from ansible_collections.warren.load.tests.confusion.worlds import rows
 from ansible_collections.warren.load.tests.support.clocks import converted_rows
+from ansible_collections.warren.load.tests.support.process_measures import (
+    manager_waits,
+    merge_sampler_results,
+    with_starved_fractions,
+)
 
 CLEAN = {"cleanup": {"services_left": 0, "containers_left": 0}}
 AWAITED = {"expected": 150, "running": 150}
@@ -43,7 +48,7 @@ def row(measurements, objective, audit=None):
         ({"latency": CALLS | {"rate_planned": 10}}, "API latency p50"),
         ({"latency": PLANNED | {"window": {"enough": True}}}, "API latency p99"),
         ({"throughput": {"planned": None}}, "API latency p50"),
-        ({"resources": process_figures.merge_sampler_results([MANAGER | {"started": True}], 1)}, "Manager memory"),
+        ({"resources": merge_sampler_results([MANAGER | {"started": True}], 1)}, "Manager memory"),
     ],
 )
 def test_a_promised_objective_without_evidence_is_not_green(measurements, label):
@@ -59,7 +64,7 @@ def test_a_promised_objective_without_evidence_is_not_green(measurements, label)
         {"latency": PLANNED | {"window": {"enough": False}}},
         {"latency": CALLS | {"rate_planned": None}},  # a closed loop
         {"latency": CALLS | {"rate_planned": 10, "response_time": {"p50": FAST | {"unjudged": "the rate rose"}}}},
-        {"resources": process_figures.merge_sampler_results([MANAGER], 1)},  # preflight said that nobody can log in
+        {"resources": merge_sampler_results([MANAGER], 1)},  # preflight said that nobody can log in
     ],
 )
 def test_an_objective_that_does_not_apply_stays_green(measurements):
@@ -84,10 +89,8 @@ def test_only_a_wait_at_the_time_of_the_slow_calls_excuses_them(starved_at, ahea
     resources = {"managers": converted_rows([{"name": "manager-1", "host": "node-1", "cpu_wait": series}], ahead)}
     slow = {"value": 915.0, "unit": "ms", "low": 700.0, "high": 990.0, "n": 1000}
     latency = {"started": 0, "ended": 60, "slow_spans": [{"start": 30, "end": 31, "calls": 20}]}
-    waits = cpu_waits.manager_waits(resources, {"node-1": 0.01})
-    measurements = cpu_waits.with_starved_fractions(
-        {"latency": latency | {"response_time": {"p99": slow}}}, waits, busy=True
-    )
+    waits = manager_waits(resources, {"node-1": 0.01})
+    measurements = with_starved_fractions({"latency": latency | {"response_time": {"p99": slow}}}, waits, busy=True)
     audit = {"managers": {"disturbed": 0.4, "disturbance": "manager-1 waited"}}
     assert row(measurements, "api-latency-p99", audit)["verdict"] == verdict
 
@@ -97,9 +100,7 @@ def test_a_busy_host_lengthens_the_work_of_the_scheduler_but_not_its_period(plac
     resources = {"managers": [{"name": "manager-1", "cpu_wait": " ".join(f"{now}:{700 * now}" for now in range(90))}]}
     slow = {"p99": {"value": 19.9, "unit": "s"}}
     waited = AWAITED | {"overall_scheduling_latency": slow, "scheduler": {"rows": [{"duration": placing}]}}
-    measurements = cpu_waits.with_starved_fractions(
-        {"await": waited}, cpu_waits.manager_waits(resources, {}), busy=True
-    )
+    measurements = with_starved_fractions({"await": waited}, manager_waits(resources, {}), busy=True)
     audit = {"managers": {"disturbed": 0.7, "disturbance": "manager-1 waited"}}
     assert row(measurements, "scheduler-latency", audit)["verdict"] == verdict
 
@@ -132,10 +133,7 @@ def test_a_busy_host_does_not_excuse_slow_probe_creates_beside_fast_reads(read_m
     }
     measurements = {"create": {"overall_rate": rate, "overall_server_rate": rate}, "latency": latency}
     audit = {"managers": {"disturbed": 0.75, "disturbance": "the leader waited"}}
-    assert (
-        row(cpu_waits.with_starved_fractions(measurements, waits, busy=True), "service-creation", audit)["verdict"]
-        == verdict
-    )
+    assert row(with_starved_fractions(measurements, waits, busy=True), "service-creation", audit)["verdict"] == verdict
 
 
 @pytest.mark.parametrize(("asleep", "excused"), [("", True), (" @12.4 @14.4", True), (" @13.4", False)])

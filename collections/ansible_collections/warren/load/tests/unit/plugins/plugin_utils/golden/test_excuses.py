@@ -15,7 +15,6 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.judge.rows import load_rows
-from ansible_collections.warren.load.plugins.plugin_utils.measure.processes.process_figures import merge_sampler_results
 from ansible_collections.warren.load.plugins.plugin_utils.phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
 from ansible_collections.warren.load.plugins.plugin_utils.results.plain_data import encode
@@ -23,6 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.run.end.assembly impor
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.fold import fold
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 from ansible_collections.warren.load.tests.support.panics import CRASH
+from ansible_collections.warren.load.tests.support.process_measures import merge_sampler_results
 
 ROWS = load_rows(built_in_objectives())
 PASSING = json.loads(lzma.decompress(Path(__file__).with_name("runs").joinpath("passing.json.xz").read_bytes()))

@@ -12,9 +12,9 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import ABSENT, DEFECTS, NOT_TESTED, SEEN
 from ansible_collections.warren.load.plugins.plugin_utils.measure.defects import observe
-from ansible_collections.warren.load.plugins.plugin_utils.measure.processes.heartbeat_commits import while_steady
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit, known_defects
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.assembly import assemble
+from ansible_collections.warren.load.tests.support.process_measures import while_steady
 
 FAULT = {"faults": {"count": 1}}
 

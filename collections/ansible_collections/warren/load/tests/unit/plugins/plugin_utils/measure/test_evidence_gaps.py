@@ -27,9 +27,8 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
 from ansible_collections.warren.load.plugins.module_utils.node.system import journald, process_table
 from ansible_collections.warren.load.plugins.module_utils.records.unreadable import UnreadableTally
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.findings import find
-from ansible_collections.warren.load.plugins.plugin_utils.measure.processes import process_figures
-from ansible_collections.warren.load.plugins.plugin_utils.measure.processes.leaks import leaks
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
+from ansible_collections.warren.load.tests.support.process_measures import disturbance, leaks, merge_sampler_results
 
 from .containers.test_container_lives import AWAITED, containers_of, host, living, run
 from .processes.test_leaks import moment, process, rounds
@@ -74,7 +73,7 @@ class Node:
     def collect(self):
         self.sampler.close()
         result = sampler.collect(str(self.folder), "run", (self.begin, None))
-        return {"resources": process_figures.merge_sampler_results([result | {"item": {"host": "node-1"}}], managers=1)}
+        return {"resources": merge_sampler_results([result | {"item": {"host": "node-1"}}], managers=1)}
 
 
 @pytest.fixture
@@ -283,7 +282,7 @@ def test_steal_time_on_a_manager_is_not_blamed_on_warren(tmp_path, monkeypatch, 
     monkeypatch.setattr(process_table, "read_text", read_text)
     monkeypatch.setattr(process_table, "parse_usage", usage)
     node.tick(30)
-    audit = {"managers": process_figures.disturbance(node.collect()["resources"])}
+    audit = {"managers": disturbance(node.collect()["resources"])}
     slow = {"await": {"scheduling_latency": {"p99": {"value": 12.0, "unit": "s"}}}}
     assert verdicts(slow, "scheduler-latency", audit=audit) == [verdict]
     said = [f"{finding.sentence} {finding.because}" for finding in find({"audit": audit})]

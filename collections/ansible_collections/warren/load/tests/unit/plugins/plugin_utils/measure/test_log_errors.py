@@ -13,6 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler.log_lines
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.crash import logs
 from ansible_collections.warren.load.plugins.plugin_utils.explain.findings.evidence import Evidence
 from ansible_collections.warren.load.plugins.plugin_utils.measure import log_errors
+from ansible_collections.warren.load.tests.support import process_measures
 from ansible_collections.warren.load.tests.support.replayed_runs import replay
 
 OURS, OTHER, *MANY = (str(uuid.UUID(int=number)) for number in range(MAX_CONTAINERS + 50))
@@ -37,7 +38,9 @@ NOT_CREATED = "Task {0} failed to create container: failed to create container: 
 NOT_STARTED = "Task {0} failed to start container: failed to create task: OCI runtime create failed: no such file"
 NOT_PULLED = "Task {0} failed to pull image: not found"
 NOISE = "Failed to write audit record for {0}: disk quota exceeded"
-KILLED = {"kill_containers": {"killed": 1, "unreplaced": 0, "ends": [{"id": OURS}]}}
+KILLED = {
+    "kill_containers": {"killed": 1, "unreplaced": 0, "ends": [{"id": OURS, "signal": "SIGKILL", "state": "failed"}]}
+}
 UNSTARTABLE = {"unstartable": {"container_ids": [OURS]}}
 
 
@@ -54,7 +57,7 @@ def about(container, *lines):
 
 def attributed(lines, measurements=None, fixed=(), table="workers"):
     sampled = {"resources": {table: [{"name": "node-1", "log": log_of(lines)}]}, **(measurements or {})}
-    return sampled | {"resources": log_errors.attributed(sampled, fixed)}
+    return sampled | {"resources": process_measures.attributed(sampled, fixed)}
 
 
 def found(*arguments, **options):
@@ -72,7 +75,7 @@ def test_an_error_goes_with_its_defect_unless_that_is_fixed_or_absent(line, defe
     assert (note.severity, note.sentence) == ("note", f"node-1 logged 2 errors; the first was: {lines[1]}")
     assert note.because.startswith(f"That is expected of the known defect {defect}. This assumes")
     assert found(lines, fixed=[defect], table=table)["log-error"].severity == "warning"
-    assert list(found(lines, {"defects": {defect: {"state": "absent"}}}, table=table)) == ["log-error"]
+    assert list(found(lines, {"defects": {defect: {"state": "absent", "note": ""}}}, table=table)) == ["log-error"]
 
 
 @pytest.mark.parametrize("line", RACES)

@@ -11,8 +11,8 @@ from ansible_collections.warren.load.plugins.module_utils.judge.judging import j
 from ansible_collections.warren.load.plugins.module_utils.judge.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.judge.rows import load_rows
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import metrics_page
-from ansible_collections.warren.load.plugins.plugin_utils.measure.published_targets import published_target_metrics
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
+from ansible_collections.warren.load.tests.support.process_measures import published_target_metrics
 from warren_simulator.metrics import Histogram
 
 ROWS = built_in_objectives()

@@ -13,9 +13,9 @@ from ansible_collections.warren.load.plugins.module_utils.judge.rows import load
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import retention
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.leaks import kept_resources
 from ansible_collections.warren.load.plugins.plugin_utils.explain.findings.evidence import Evidence
-from ansible_collections.warren.load.plugins.plugin_utils.measure.processes.kept import kept_metrics
 from ansible_collections.warren.load.plugins.plugin_utils.qualify.row_figures import kept_counts
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
+from ansible_collections.warren.load.tests.support.process_measures import kept_metrics
 from ansible_collections.warren.load.tests.support.scorecards import Stored
 
 

@@ -20,12 +20,12 @@ from ansible_collections.warren.load.plugins.module_utils.judge.judging import j
 from ansible_collections.warren.load.plugins.module_utils.records.run_names import new_canary_name, new_run_id
 from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.rpcs import rpc_totals
 from ansible_collections.warren.load.plugins.plugin_utils.measure.defects import observe, signs
-from ansible_collections.warren.load.plugins.plugin_utils.measure.processes.cpu_shortage import mark_cpu_shortages
 from ansible_collections.warren.load.plugins.plugin_utils.phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils.plan.expansion import built_in_steps
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.fold import fold
 from ansible_collections.warren.load.tests.confusion.worlds import rows
 from ansible_collections.warren.load.tests.support import replicated_warren
+from ansible_collections.warren.load.tests.support.process_measures import mark_cpu_shortages
 from ansible_collections.warren.load.tests.support.replicated_warren import Managers, status
 from ansible_collections.warren.load.tests.support.virtual_clock import VirtualClock
 

@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.banner import r
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
 from ansible_collections.warren.load.plugins.plugin_utils.report.terminal_summary import summary
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.assembly import assemble
-from ansible_collections.warren.load.plugins.plugin_utils.run.end.peaks import annotate_peaks
+from ansible_collections.warren.load.tests.support.process_measures import annotate_peaks
 
 pytestmark = pytest.mark.usefixtures("plain_shell")
 

@@ -16,10 +16,10 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.answers import Answers, answers
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
-from ansible_collections.warren.load.plugins.plugin_utils.measure.processes import cost
 from ansible_collections.warren.load.plugins.plugin_utils.report.sections import sections
 from ansible_collections.warren.load.plugins.plugin_utils.run.end import fold
 from ansible_collections.warren.load.tests.support.clocks import converted_rows
+from ansible_collections.warren.load.tests.support.process_measures import cost_per_call
 
 START = 1_800_000_000.0
 CLOCKS = {"node": 0.0}
@@ -58,7 +58,7 @@ def values(found: dict) -> tuple[float | None, float | None]:
 def test_the_error_is_far_below_one_percent() -> None:
     for seed in range(40):
         calls, done = step(seed)
-        found = cost.cost_per_call([calls], [manager(done, phase=seed / 8)], 1, CLOCKS)
+        found = cost_per_call([calls], [manager(done, phase=seed / 8)], 1, CLOCKS)
         assert values(found) == pytest.approx((CPU, ALLOCATED), rel=0.004)
     assert (found["cpu_per_call"]["unit"], found["allocated_per_call"]["unit"], found["unknown"]) == ("ms", "KB", {})
 
@@ -77,20 +77,20 @@ def test_a_burst_of_answers_is_placed_in_time() -> None:
 def test_managers_add_up_each_on_its_own_clock() -> None:
     calls, done = step()
     rows = [manager(done), *converted_rows([manager(done, 0.5, ahead=8.0) | {"host": "far"}], 8.0)]
-    found = cost.cost_per_call([calls], rows, 2, CLOCKS | {"far": 0.001})
+    found = cost_per_call([calls], rows, 2, CLOCKS | {"far": 0.001})
     assert values(found) == pytest.approx((1.5 * CPU, 1.5 * ALLOCATED), rel=0.004)
 
 
 def test_steps_pool_by_their_calls() -> None:
     (first, cheap), (second, dear) = step(), step(2, START + 30, rate=100)
-    found = cost.cost_per_call([first, second], [manager(cheap + dear * 3)], 1, CLOCKS)
+    found = cost_per_call([first, second], [manager(cheap + dear * 3)], 1, CLOCKS)
     mean = (len(cheap) + 3 * len(dear)) / (len(cheap) + len(dear))
     assert values(found) == pytest.approx((mean * CPU, mean * ALLOCATED), rel=0.004)
 
 
 def test_steps_side_by_side_are_not_charged_twice() -> None:
     (first, some), (second, others) = step(), step(2, START + 4)
-    found = cost.cost_per_call([first, second], [manager(some + others)], 1, CLOCKS)
+    found = cost_per_call([first, second], [manager(some + others)], 1, CLOCKS)
     assert values(found) == pytest.approx((CPU, ALLOCATED), rel=0.004)
 
 
@@ -121,7 +121,7 @@ CALLS, DONE = step()
     ],
 )
 def test_what_cannot_be_known_is_null(calls: dict, rows: list[dict], why: str) -> None:
-    found = cost.cost_per_call([calls], rows, 1, CLOCKS)
+    found = cost_per_call([calls], rows, 1, CLOCKS)
     assert values(found) == (None, None)
     assert [why in text for text in found["unknown"].values()] == [True, True]
 
@@ -129,7 +129,7 @@ def test_what_cannot_be_known_is_null(calls: dict, rows: list[dict], why: str) -
 def test_one_manager_without_a_page_leaves_only_the_cpu_time() -> None:
     silent = manager(DONE)
     silent["counters"]["allocated"] = ""
-    assert values(cost.cost_per_call([CALLS], [manager(DONE), silent], 2, CLOCKS)) == (
+    assert values(cost_per_call([CALLS], [manager(DONE), silent], 2, CLOCKS)) == (
         pytest.approx(2 * CPU, 0.004),
         None,
     )

@@ -8,11 +8,15 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
-from ansible_collections.warren.load.plugins.plugin_utils.measure.processes import cpu_shortage as shortages
 from ansible_collections.warren.load.plugins.plugin_utils.measure.processes import cpu_waits
 from ansible_collections.warren.load.plugins.plugin_utils.run.end import assembly
 from ansible_collections.warren.load.tests.confusion.worlds import rows
 from ansible_collections.warren.load.tests.support.clocks import converted_rows
+from ansible_collections.warren.load.tests.support.process_measures import (
+    manager_waits,
+    mark_cpu_shortages,
+    with_starved_fractions,
+)
 
 STUCK = {"expected": 10_000, "running": 0, "settled": False, "nodes_ready": 100, "ended": 200, "duration": 100}
 CLEAN = {"services_left": 0, "containers_left": 0, "first_delete": 200, "duration": 50}
@@ -26,7 +30,7 @@ def process(name, start, end, ms=2000):
 
 
 def judged(measurements, resources, clocks=None):
-    marked = shortages.mark_cpu_shortages({"cleanup": CLEAN} | measurements, resources, clocks or {})
+    marked = mark_cpu_shortages({"cleanup": CLEAN} | measurements, resources, clocks or {})
     return {row["id"]: row for row in judge(marked, {}, rows(), scale="massive", marks=["hollow"])["judgements"]}
 
 
@@ -93,9 +97,7 @@ def test_cleanup_and_rollouts_are_excused_by_a_wait_while_they_ran(measurements,
 )
 def test_the_verdict_of_a_run_whose_await_timed_out(waits, switched_off, verdict):
     resources = {"managers": [process("one", *waits)], "manager_rss_max": {"value": 1653, "unit": "MB"}}
-    measurements = shortages.mark_cpu_shortages(
-        {"await": STUCK, "cleanup": CLEAN, "resources": resources}, resources, {}
-    )
+    measurements = mark_cpu_shortages({"await": STUCK, "cleanup": CLEAN, "resources": resources}, resources, {})
     objectives = [row for row in rows() if row.id == "no-leftover" or not switched_off]
     options = {
         "run": {"id": "20261123-120102-4f1a"},
@@ -111,7 +113,7 @@ def test_the_verdict_of_a_run_whose_await_timed_out(waits, switched_off, verdict
 
 def test_a_step_of_the_user_with_the_same_keys_is_left_alone():
     measurements = {"steps": {"mine": {"settled": False, "ended": "never"}}}
-    assert shortages.mark_cpu_shortages(measurements, {"managers": [process("one", 0, 300)]}, {}) == measurements
+    assert mark_cpu_shortages(measurements, {"managers": [process("one", 0, 300)]}, {}) == measurements
 
 
 @pytest.mark.parametrize(("waits", "verdict"), [((100, 200), "invalid"), ((0, 90), "fail")])
@@ -121,7 +123,7 @@ def test_a_cluster_that_starved_while_it_recovered_is_not_blamed(waits, verdict)
         "recovery": {"settled": False, "ended": 200, "duration": 100},
         "loss": {"missing": 5},
     }
-    marked = shortages.mark_cpu_shortages(measurements, {"managers": [process("one", *waits, 600)]}, {})
+    marked = mark_cpu_shortages(measurements, {"managers": [process("one", *waits, 600)]}, {})
     found = {row["id"]: row["verdict"] for row in judge(marked, {}, rows(), **WORKER_LOSS)["judgements"]}
     assert (found["writes-recovered"], found["replicas-missing"]) == (verdict, verdict)
 
@@ -135,7 +137,7 @@ def test_each_fault_is_excused_only_by_its_own_recovery():
             "-recovery": {"settled": False, "ended": ended, "duration": 90},
         }.items()
     }
-    marked = shortages.mark_cpu_shortages({"steps": steps}, {"managers": [process("one", 100, 200)]}, {})["steps"]
+    marked = mark_cpu_shortages({"steps": steps}, {"managers": [process("one", 100, 200)]}, {})["steps"]
     assert ["cpu_shortage" in marked[name]["loss"] for name in ("first", "second")] == [False, True]
 
 
@@ -148,17 +150,17 @@ def test_a_busy_host_excuses_failed_starts_only_if_they_timed_out(reason, verdic
 def test_a_duration_outside_the_sampled_waits_is_not_marked():
     measurements = {"latency": {"started": 500.0, "ended": 510.0, "response_time": {"p50": {"value": 2.0}}}}
     waits = {"manager-1": cpu_waits.Waits("1:0 2:0.5", 0.0)}
-    assert cpu_waits.with_starved_fractions(measurements, waits, busy=True) == measurements
+    assert with_starved_fractions(measurements, waits, busy=True) == measurements
 
 
 def slow_calls(p99, ms, idle="", stalls=(110, 130, 150)):
     """Return the latency of calls that stalled for 0.6 s, while the manager waited ``ms`` of each second for a CPU."""
     row = process("one", 0, 300, ms)
-    waits = cpu_waits.manager_waits({"managers": [row | {"cpu_wait": f"{row['cpu_wait']} {idle}"}]}, {})
+    waits = manager_waits({"managers": [row | {"cpu_wait": f"{row['cpu_wait']} {idle}"}]}, {})
     figure = {"value": p99, "low": p99, "high": p99, "unit": "ms", "n": 5000}
-    spans = [{"start": second - 0.3, "end": second + 0.3} for second in stalls]
+    spans = [{"start": second - 0.3, "end": second + 0.3, "calls": 1} for second in stalls]
     latency = {"started": 100, "ended": 200, "slow_spans": spans, "response_time": {"p99": figure, "max": figure}}
-    return cpu_waits.with_starved_fractions({"latency": latency}, waits, busy=True)["latency"]
+    return with_starved_fractions({"latency": latency}, waits, busy=True)["latency"]
 
 
 @pytest.mark.parametrize(

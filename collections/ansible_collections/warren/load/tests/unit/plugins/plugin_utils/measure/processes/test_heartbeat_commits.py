@@ -7,15 +7,14 @@ import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.measure import sightings
 from ansible_collections.warren.load.plugins.plugin_utils.measure.processes import heartbeat_commits
+from ansible_collections.warren.load.tests.support.process_measures import while_steady
 
 
 @pytest.mark.parametrize(("held", "counted"), [({}, True), ({"churn": {"services": 1}}, False)])
 def test_commits_are_not_counted_while_services_churn(held, counted, monkeypatch):
     monkeypatch.setattr(heartbeat_commits, "_leader_commits", lambda _record, _resources: (30, 20.0))
     awaited = {"measurements": {"settled": True, "running": 10, "nodes_ready": 2}}
-    assert (
-        bool(heartbeat_commits.while_steady([("await", awaited), ("hold", {"measurements": held})], {}, {})) == counted
-    )
+    assert bool(while_steady([("await", awaited), ("hold", {"measurements": held})], {}, {})) == counted
 
 
 def test_few_commits_of_a_troubled_manager_show_the_defect_with_a_doubt():

@@ -9,7 +9,7 @@ import random
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.measure.processes.leaks import leaks
+from ansible_collections.warren.load.tests.support.process_measures import leaks
 
 
 def settled(deleted=50, records=150, **more):

@@ -9,9 +9,9 @@ import copy
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import IN_MANAGER
+from ansible_collections.warren.load.plugins.module_utils.records.unreadable import Unreadable
 from ansible_collections.warren.load.plugins.plugin_utils.measure.processes import process_figures
-from ansible_collections.warren.load.plugins.plugin_utils.measure.processes.process_figures import merge_sampler_results
-from ansible_collections.warren.load.plugins.plugin_utils.run.end.peaks import annotate_peaks
+from ansible_collections.warren.load.tests.support.process_measures import annotate_peaks, merge_sampler_results
 
 
 def rate(value, low, high):
@@ -271,7 +271,7 @@ def test_the_metrics_page_of_a_process_that_was_not_found_does_not_show_crashes(
 @pytest.mark.parametrize(("host", "complete"), [("node-1", False), ("node-2", True)])
 def test_a_total_is_incomplete_if_its_own_samples_were_unreadable(host, complete):
     resources = merge_sampler_results([answer(process("manager-1"))], managers=1)
-    resources["unreadable"] = [{"host": host, "process": "", "source": "samples.csv"}]
-    process_figures._mark_gaps(resources, [])
+    resources["unreadable"] = [Unreadable(host=host, process="", source="samples.csv", count=1)]
+    process_figures._mark_gaps(resources)
     assert resources["manager_rss_max"]["complete"] is complete
     assert resources["manager_rss_max"]["coverage"].endswith(", unreadable records") is not complete

@@ -9,8 +9,12 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.processes import ProcessRow
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.findings import find
 from ansible_collections.warren.load.plugins.plugin_utils.measure.processes import waste
+from ansible_collections.warren.load.tests.support.process_measures import costs, find_waste
 
 MB, START, SECONDS = 1 << 20, 1000, 60
 HOT = {"kind": "cpu", "process": "manager-1", "families": ["cost"], "function": "api.spin", "share": 97.0, "total": 1.0}
@@ -57,7 +61,7 @@ def run(idle=0.01, cpu=0.1, commits=30, per_commit=40_000, extra=0, grown=2, log
         "resources": {"managers": [manager | row]},
         "sites": list(sites),
     }
-    measured["cost"] = {"waste": waste.find_waste(measured["resources"], measured)}
+    measured["cost"] = {"waste": find_waste(measured["resources"], measured)}
     found = find({"measurements": measured, "audit": {}, "run": {}})
     return {finding.id: finding.sentence for finding in found if finding.id.startswith("waste-")}
 
@@ -91,7 +95,7 @@ def test_a_profile_from_a_quiet_time_names_no_function():
 
 def test_objectives_and_comparisons_get_the_highest_cost_of_each_kind():
     rows = [{"disk": {"written": {"value": size, "unit": "MB"}}} for size in (3, 9)]
-    assert waste.costs({"managers": rows, "workers": rows[:1]}) == {
+    assert costs({"managers": rows, "workers": rows[:1]}) == {
         "manager_written": {"value": 9, "unit": "MB"},
         "worker_written": {"value": 3, "unit": "MB"},
     }
@@ -112,7 +116,7 @@ def test_commits_count_while_a_busy_manager_answers_no_scrapes(unanswered, extra
     }
     disk = {"written": {"value": written[times[-1]] / MB}}
     manager = {"name": "manager-1", "kind": "manager", "restarts": 0, "counters": series, "disk": disk}
-    rows = waste.find_waste({"managers": [manager]}, {"create": {"first_sent": START}})
+    rows = find_waste({"managers": [manager]}, {"create": {"first_sent": START}})
     assert [row["what"] for row in rows] == found
 
 
@@ -120,7 +124,7 @@ def test_writes_count_while_a_manager_answers_but_commits_nothing():
     series = {"commits": "995:0 1000:10 1005:20", "allocated": counter(1, 1), "written": counter(0, 4 * MB)}
     manager = {"name": "m", "kind": "manager", "restarts": 0, "disk": {"written": {"value": 240}}}
     manager["counters"] = series | {"cpu": counter(0.01, 0.01)}
-    (row,) = waste.find_waste({"managers": [manager]}, {"create": {"first_sent": START}})
+    (row,) = find_waste({"managers": [manager]}, {"create": {"first_sent": START}})
     assert row["what"] == "written"
 
 
@@ -136,7 +140,10 @@ def test_commits_for_heartbeats_justify_nothing_once_that_defect_is_fixed(commit
     monkeypatch.setattr(waste, "COMMITS_PER_CONTAINER", 1)
     manager = {"kind": "manager", "counters": {"commits": commits}}
     measurements = {"await": {"expected": 100, "nodes_ready": 8}, "failing": {"ended": 6}}
-    assert [waste._work(manager, measurements, SECONDS, names).commits for names in ((), ["heartbeats"])] == [
+    assert [
+        waste._work(load(ProcessRow, manager), load(Measurements, measurements), SECONDS, names).commits
+        for names in ((), ["heartbeats"])
+    ] == [
         usual,
         fixed,
     ]
