@@ -117,7 +117,7 @@ def test_a_plain_load_test_does_not_judge_leaks():
     [
         (run(), "no manager was sampled"),
         (run(manager(goroutines=20, hybrid=True)), "embedded worker"),
-        (run(manager(goroutines=20), faults={"faults": [{"target": "worker-1"}]}), "fault"),
+        (run(manager(goroutines=20), faults={"faults": [{"kind": "kill", "target": "manager-1", "start": 1.0, "end": 2.0}]}), "fault"),
         (run(manager(), manager("manager-2", restarts=1, retained={})), "manager-2 exited"),
         (run(manager(retained={})), "goroutines of manager-1"),
         (run(resources={"managers": [manager()], "interrupted": True}), "not every manager"),
