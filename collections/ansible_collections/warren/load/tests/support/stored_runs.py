@@ -51,8 +51,7 @@ def leaves(tree: object, path: tuple[object, ...] = ()) -> t.Iterator[tuple[tupl
 
 def run(number: int, p50: float = 2.0, version: str = "v1.6.0", **fields: t.Any) -> dict[str, t.Any]:
     """The results of the run on day ``number``, with an API latency ``p50`` in ms and other ``fields`` of ``run``."""
-    document: dict[str, t.Any] = json.loads((UNPACKED / "7f81323/results/results.json").read_bytes())
-    migrate(document)
+    document: dict[str, t.Any] = dict(migrate(json.loads((UNPACKED / "7f81323/results/results.json").read_bytes())))
     started = FIRST + datetime.timedelta(days=number)
     document["run"] |= {"id": f"{started:%Y%m%d-%H%M%S}-{number:04x}", "started": started.isoformat(), **fields}
     digest = version.encode().hex()[::-1].ljust(64, "0")[:64]

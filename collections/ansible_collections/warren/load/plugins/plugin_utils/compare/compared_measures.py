@@ -77,8 +77,8 @@ def compared_objectives(document: Results) -> list[Judgement]:
 def readings(document: Results) -> dict[Measure, float]:
     """Return a run's value for each measure in CATALOG, and for each objective that has an upper or lower limit."""
     by_measure: dict[Measure, float] = {}
-    measurements = document.get("measurements")
-    is_capacity_search = lookup(measurements, "capacity") is not None
+    measurements = document["measurements"]
+    is_capacity_search = bool(measurements.capacity)
     for measure, paths in CATALOG.items():
         if is_capacity_search and paths[-1].startswith(
             ("resources.", "published.", "cost.manager_", "cost.worker_")
@@ -101,7 +101,7 @@ def target_deviations(document: Results) -> Iterator[tuple[Measure, float]]:
     An example is the objective of zero wrong replies.
     """
     for entry in compared_objectives(document):
-        value, target = value_of(entry), value_of(entry.get("limit"))
+        value, target = entry["value"], entry["limit"]
         if entry["direction"] == "equal" and entry["verdict"] in ("pass", "fail") and value is not None:
             label = f"{entry['label']}, off by" if target else entry["label"]
             yield Measure(entry["id"], label, entry["unit"]), abs(value - (target or 0))
@@ -130,7 +130,7 @@ def _objective_measure(entry: Judgement) -> Measure | None:
         label,
         str(entry["unit"]),
         higher_is_better=entry["direction"] == "above",
-        limit=abs(value_of(entry.get("limit")) or 0),
+        limit=abs(entry["limit"] or 0),
         signed=entry.get("statistic") in ("trend", "slope"),
         tail=entry.get("statistic") in _TAILS and dimension(str(entry["unit"])) in ("time", "rate"),
     )

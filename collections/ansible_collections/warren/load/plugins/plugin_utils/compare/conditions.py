@@ -12,42 +12,46 @@ import re
 import typing as t
 
 from ...module_utils.api.known_defects import hollow_repairs
-from ...module_utils.records.measurement import list_at, lookup, texts_at, tree_at, value_of
+from ...module_utils.records.measurement import value_of
 from ...module_utils.text.units import all_of
 from ..phases import PHASES
 from ..phases.create import RATE_CAP
 from ..report.wording import host_text
-from ..results.model import Results
+from ..results.model import Results, names_in_setting
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
 
 _VERSION = "warren.load"
-# Each entry is (condition name, path in results.json, controlling setting). The paths are the same in all releases.
-_RECORDED = (
-    ("scenario", "run.scenario", ""),
-    ("scale", "run.scale", "scale"),
-    ("number of services", "run.services", "services"),
-    ("number of replicas", "run.replicas", "replicas"),
-    ("image", "run.image", "image"),
-    ("services file", "measurements.create.workload", "services_file"),
-    ("dialect", "run.dialect", "dialect"),
-    ("number of ready workers", "environment.workers_ready", ""),
-    ("number of hollow workers", "environment.hollow_workers", "workers"),
-    ("simulator's cost model", "environment.costs", "costs"),
-    ("clock factor", "environment.clock_factor", "clock_factor"),
-    ("concurrency of creates", "measurements.create.concurrency", "create_concurrency"),
-    ("number of callers in a closed loop", "measurements.latency.concurrency", "latency_concurrency"),
-    ("measured calls", "measurements.latency.method", ""),
-    ("number of measured calls", "measurements.latency.calls", "latency_calls"),
-    ("planned rate", "measurements.latency.rate_planned", "latency_rate"),
-    ("arrivals", "measurements.latency.arrivals", "latency_arrivals"),
-    ("time of holding the load", "measurements.hold.seconds", "hold"),
-    ("churn", "measurements.hold.churn.percent", "churn"),
-    ("rounds", "measurements.leaks.rounds", "rounds"),
-    ("level from which on a run fails", "run.fail_at", "fail_at"),
-    (_VERSION, "environment.controller.collection", ""),
+# Each entry is (condition name, controlling setting, recorded value).
+_RECORDED: tuple[tuple[str, str, t.Callable[[Results], object]], ...] = (
+    ("scenario", "", lambda document: document["run"].get("scenario")),
+    ("scale", "scale", lambda document: document["run"].get("scale")),
+    ("number of services", "services", lambda document: document["run"].get("services")),
+    ("number of replicas", "replicas", lambda document: document["run"].get("replicas")),
+    ("image", "image", lambda document: document["run"].get("image")),
+    ("services file", "services_file", lambda document: document["measurements"].create.workload),
+    ("dialect", "dialect", lambda document: document["run"].get("dialect")),
+    ("number of ready workers", "", lambda document: document["environment"].get("workers_ready")),
+    ("number of hollow workers", "workers", lambda document: document["environment"].get("hollow_workers")),
+    ("simulator's cost model", "costs", lambda document: document["environment"].get("costs")),
+    ("clock factor", "clock_factor", lambda document: document["environment"].get("clock_factor")),
+    ("concurrency of creates", "create_concurrency", lambda document: document["measurements"].create.concurrency),
+    (
+        "number of callers in a closed loop",
+        "latency_concurrency",
+        lambda document: document["measurements"].latency.concurrency,
+    ),
+    ("measured calls", "", lambda document: document["measurements"].latency.method),
+    ("number of measured calls", "latency_calls", lambda document: document["measurements"].latency.calls),
+    ("planned rate", "latency_rate", lambda document: document["measurements"].latency.rate_planned),
+    ("arrivals", "latency_arrivals", lambda document: document["measurements"].latency.arrivals),
+    ("time of holding the load", "hold", lambda document: document["measurements"].hold.seconds),
+    ("churn", "churn", lambda document: document["measurements"].hold.churn.percent),
+    ("rounds", "rounds", lambda document: document["measurements"].leaks.rounds),
+    ("level from which on a run fails", "fail_at", lambda document: document["run"].get("fail_at")),
+    (_VERSION, "", lambda document: document["environment"].get("controller", {}).get("collection")),
 )
 # Settings that may differ between runs, because they select or describe the program, or affect no measurement.
 _IGNORED = frozenset(
@@ -55,7 +59,7 @@ _IGNORED = frozenset(
 ) | {"fixed", "access_from"}
 _METHOD, _MANAGERS, _SERVICES = "measuring method", "number of managers", "services file"
 _CONDITION_OF_SETTING = {"create_rate": RATE_CAP, "managers": _MANAGERS, "profile": "profiles"}
-_CONDITION_OF_SETTING |= {setting: name for name, _path, setting in _RECORDED if setting}
+_CONDITION_OF_SETTING |= {setting: name for name, setting, _value in _RECORDED if setting}
 # The setting `latency_seconds` is derived from the call count and the rate.
 _CONDITION_OF_SETTING["latency_seconds"] = _CONDITION_OF_SETTING["latency_rate"]
 
@@ -107,9 +111,9 @@ def changed_settings_error(documents: t.Sequence[Results]) -> str:
 def hollow_worker_notes(documents: t.Sequence[Results]) -> list[str]:
     """Return a note if warren_load_fixed changed the hollow workers of only some runs, which remain comparable."""
     repairs_by_run = [
-        set(hollow_repairs(texts_at(document, "run.settings.repairs"), texts_at(document, "run.settings.fixed")))
+        set(hollow_repairs(names_in_setting(document["run"], "repairs"), names_in_setting(document["run"], "fixed")))
         for document in documents
-        if "hollow" in texts_at(document, "run.marks")
+        if "hollow" in document["run"]["marks"]
     ]
     differing = sorted({name for repairs in repairs_by_run for name in repairs ^ repairs_by_run[0]})
     return [f"Only some runs' hollow workers imitated {all_of(differing)}."] if differing else []
@@ -117,14 +121,15 @@ def hollow_worker_notes(documents: t.Sequence[Results]) -> list[str]:
 
 def _recorded(document: Results) -> dict[str, str]:
     run, measurements = document["run"], document["measurements"]
-    recorded = {name: _format_value(lookup(document, path)) for name, path, _setting in _RECORDED}
-    for name in (name for name in PHASES if name in measurements):
-        recorded |= PHASES[name].conditions(PHASES[name].result_of(tree_at(measurements, name)))
+    recorded = {name: _format_value(value(document)) for name, _setting, value in _RECORDED}
+    for name, phase in PHASES.items():
+        if isinstance(section := measurements.get(name), dict):
+            recorded |= phase.conditions(phase.result_of(section))
     recorded[_METHOD] = _format_value(run["method"])
     recorded["profiles"] = "on" if run.get("profiling") else "off"
-    if (cold := lookup(measurements, "containers.cold")) is not None:
-        recorded["image pull"] = "on" if cold else "off"
-    recorded[_MANAGERS] = _format_value(len(list_at(document, "environment.managers")) or None)
+    if "cold" in measurements.containers:
+        recorded["image pull"] = "on" if measurements.containers.cold else "off"
+    recorded[_MANAGERS] = _format_value(len(document["environment"].get("managers", ())) or None)
     recorded["number of generators"] = _format_value(len(document["environment"].get("generators") or ()) or 1)
     return {name: text for name, text in recorded.items() if text is not None}
 

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils.records.measurement import rows_at, texts_at, tree_at
 from ..measure.processes import start_crashes
 
 if t.TYPE_CHECKING:
@@ -33,12 +32,8 @@ class ComparedCrash(t.NamedTuple):
 
 def crashed_at_start(runs: RunSet) -> bool:
     """Return whether the program crashed at start-up, other than by the known panic or a full disk."""
-    per_run = (
-        start_crashes.recorded(document["measurements"])
-        for document in runs.broken
-        if not tree_at(document, "audit.test_bed")
-    )
-    return any(not crash["known"] for crashes in per_run for crash in crashes[:1])
+    per_run = (document["measurements"].start_crashes for document in runs.broken if not document["audit"].test_bed)
+    return any(not crash.known for crashes in per_run for crash in crashes[:1])
 
 
 def stacks(sides: Iterable[tuple[str, RunSet]]) -> list[CrashStack]:
@@ -54,10 +49,10 @@ def stacks(sides: Iterable[tuple[str, RunSet]]) -> list[CrashStack]:
 
 def of_run(document: Results) -> Iterator[ComparedCrash]:
     measurements = document["measurements"]
-    for crash in start_crashes.recorded(measurements):
-        summary = f"{crash['node']} crashed at start-up" + (" (start-panic)" if crash["known"] else "")
-        yield ComparedCrash(summary, crash["stack"], start_crashes.title(crash), start_crashes.evidence(crash))
-    for row in (*rows_at(measurements, "resources.managers"), *rows_at(measurements, "resources.workers")):
-        if stack := texts_at(row, "log.crash"):
-            summary = f"{row['name']} crashed"
+    for crash in measurements.start_crashes:
+        summary = f"{crash.node} crashed at start-up" + (" (start-panic)" if crash.known else "")
+        yield ComparedCrash(summary, list(crash.stack), start_crashes.title(crash), start_crashes.evidence(crash))
+    for row in measurements.resources.nodes:
+        if stack := list(row.log.crash):
+            summary = f"{row.name} crashed"
             yield ComparedCrash(summary, stack, f"{summary}: {stack[0]}", start_crashes.frames(stack))

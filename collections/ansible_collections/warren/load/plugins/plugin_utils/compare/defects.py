@@ -9,14 +9,12 @@ import dataclasses
 import typing as t
 
 from ...module_utils.api.known_defects import ABSENT, DEFECTS, NOT_TESTED, SEEN, START_PANIC, Defect
-from ...module_utils.records.measurement import text_at, texts_at, tree_at, value_at
+from ...module_utils.records.measurements.defects import DefectRow
 from ...module_utils.stats.shifts import fisher
 from ...module_utils.text.units import pluralize
 from .changes import NO_CHANGE
 
 if t.TYPE_CHECKING:
-    from collections.abc import Mapping
-
     from ..results.model import Results
     from .sets import RunSet
 
@@ -87,7 +85,7 @@ class DefectChange:
 
 
 def state_in(document: Results, defect: Defect) -> str:
-    return text_at(_row(document, defect), "state") or NOT_TESTED
+    return _row(document, defect).state
 
 
 def compare_defects(base: RunSet, new: RunSet, *, test_rare: bool = True) -> list[DefectChange]:
@@ -95,7 +93,7 @@ def compare_defects(base: RunSet, new: RunSet, *, test_rare: bool = True) -> lis
 
     Only one call for each comparison may have ``test_rare``, or the chances of a false alarm would add up.
     """
-    listed_as_fixed = {name for run in (*new.documents, *new.broken) for name in texts_at(run, "run.fixed")}
+    listed_as_fixed = {name for run in (*new.documents, *new.broken) for name in run["run"].get("fixed", [])}
     tallies = {defect: (_tally(base, defect), _tally(new, defect)) for defect in DEFECTS.values()}
     rare = [defect for defect, sides in tallies.items() if defect.rare and all(side.trials for side in sides)]
     changes = []
@@ -104,14 +102,14 @@ def compare_defects(base: RunSet, new: RunSet, *, test_rare: bool = True) -> lis
             verdict = _verdict(before, after, sum(map(_records_defects, new.documents)))
         else:
             verdict = _rare_verdict(before, after, ALPHA / len(rare)) if test_rare and defect in rare else UNDECIDED
-        doubtful_runs = [run for run in new.documents if _row(run, defect).get("doubtful")]
+        doubtful_runs = [run for run in new.documents if _row(run, defect).doubtful]
         if defect.id in listed_as_fixed and after.seen and verdict != RELAPSED:
             verdict = NOT_FIXED
         elif defect.id in listed_as_fixed and doubtful_runs and not after.seen:
             verdict = NOT_RULED_OUT
         if before.trials or after.trials or defect.id in listed_as_fixed:
             runs_with_defect = (run for run in reversed([*new.broken, *new.documents]) if state_in(run, defect) == SEEN)
-            note = next((text_at(_row(run, defect), "note") for run in (*runs_with_defect, *doubtful_runs)), "")
+            note = next((_row(run, defect).note for run in (*runs_with_defect, *doubtful_runs)), "")
             changes.append(DefectChange(defect, before, after, verdict, defect.id in listed_as_fixed, note))
     return changes
 
@@ -153,9 +151,8 @@ def _rare_verdict(base: DefectTally, new: DefectTally, alpha: float) -> DefectVe
     return NO_CHANGE
 
 
-def _row(document: Results, defect: Defect) -> Mapping[str, object]:
-    row = tree_at(document, "measurements.defects").get(defect.id)
-    return row if isinstance(row, dict) else {}
+def _row(document: Results, defect: Defect) -> DefectRow:
+    return document["measurements"].defects.get(defect.id) or DefectRow(state="not tested", note="")
 
 
 def _tally(runs: RunSet, defect: Defect) -> DefectTally:
@@ -166,12 +163,12 @@ def _tally(runs: RunSet, defect: Defect) -> DefectTally:
     """
     rows = [_row(run, defect) for run in (*runs.documents, *runs.broken)]
     if defect == START_PANIC:
-        panics, start_count = (sum(int(value_at(row, key) or 0) for row in rows) for key in ("count", "of"))
+        panics, start_count = sum(row.count or 0 for row in rows), sum(row.of or 0 for row in rows)
         return DefectTally(panics, 0, max(panics, start_count), "start")
-    states = [row.get("state") for row in rows]
+    states = [row.state for row in rows]
     seen, absent = states.count(SEEN), states.count(ABSENT)
     if defect.rare:
-        return DefectTally(seen, 0, sum(row.get("state") == SEEN or bool(row.get("of")) for row in rows), "run")
+        return DefectTally(seen, 0, sum(row.state == SEEN or bool(row.of) for row in rows), "run")
     # A finished run counts even if it did not test the defect. An aborted one does not, because it was repeated.
     untested = sum(state_in(run, defect) == NOT_TESTED for run in runs.documents)
     return DefectTally(seen, absent, seen + absent + untested if seen or absent else 0, "run")

@@ -17,11 +17,10 @@ import json
 import typing as t
 
 from ...module_utils.judge.model import RunVerdict
-from ...module_utils.records.measurement import tree_at
 from ...module_utils.text import untrusted
 from ..measure.measures import Measure
 from ..results.loader import parse_timestamp
-from ..results.model import Results, RunInfo
+from ..results.model import Results, RunInfo, program_of
 from ..results.plain_data import plain
 from ..results.results_error import DamageError
 from .compared_measures import readings
@@ -71,8 +70,7 @@ def record(document: Results) -> RunSummary:
 
     Call this inside reporting_damaged_results(), which raises ResultsError if the document is damaged.
     """
-    run, environment = document["run"], document["environment"]
-    program = tree_at(environment, "program") or {"name": environment.get("program")}
+    run, program = document["run"], program_of(document)
     run_conditions = {_text(name): _text(value, name) for name, value in conditions(document).items()}
     values = readings(document)
     if not all(not value or 1 / _MAX_VALUE < abs(value) < _MAX_VALUE for value in values.values()):

@@ -11,7 +11,6 @@ import os
 import typing as t
 from pathlib import Path
 
-from ...module_utils.records.measurement import text_at
 from ..ansible_glue import shell
 from ..measure.measures import Measure
 from ..report.wording import verdict_parts
@@ -68,8 +67,7 @@ def paired_values(base: RunSet, new: RunSet) -> dict[Measure, tuple[list[float],
     Return {} if the two sets were not run side by side with each other.
     """
     before, after = (
-        {text_at(document, "measurements.latency.turns.round"): document for document in runs.documents}
-        for runs in (base, new)
+        {document["measurements"].latency.turns.round: document for document in runs.documents} for runs in (base, new)
     )
     rounds = [
         (readings(document), readings(after[round_id]))

@@ -12,7 +12,6 @@ import os
 import typing as t
 from pathlib import Path
 
-from ...module_utils.records.measurement import lookup, text_at, texts_at
 from ...module_utils.text.masking import is_secret
 from ..ansible_glue import command_line, shell
 from ..display.wording import display_path
@@ -87,7 +86,7 @@ def global_command(run: RunInfo, per_node: int) -> str:
     """
     if not run.get("command"):
         return ""
-    load = plain_load(_recorded(run), text_at(run, "scale"))
+    load = plain_load(_recorded(run), run.get("scale", ""))
     return with_global_services(load, per_node).text(sudo=_needs_root(run))
 
 
@@ -124,7 +123,7 @@ def qualify_command(run: RunInfo, program: t.Mapping[str, object]) -> str:
     """
     original = command_line.typed() if program else _recorded(run)
     derived = with_only(original, _SETUP - {"endpoint", "managers"}).setting(**program)
-    if "binary" not in map(setting_of, derived.variables) and "simulator" not in texts_at(run, "marks"):
+    if "binary" not in map(setting_of, derived.variables) and "simulator" not in run["marks"]:
         derived = derived.setting(warren_load_binary="WARREN")
     derived = dataclasses.replace(derived, playbooks=[shell.playbook("qualify")])
     return derived.text(sudo=None if program else _needs_root(run))
@@ -167,7 +166,7 @@ def _seeded(repeated: shell.PlaybookCommand, run: RunInfo) -> shell.PlaybookComm
 
 
 def _in_sandbox(run: RunInfo) -> bool:
-    inventories = (Path(source).name for source in texts_at(run, "command.inventory"))
+    inventories = (Path(source).name for source in (run["command"]["inventory"] if "command" in run else ()))
     return "sandbox" in (run.get("cluster"), *inventories) and "endpoint" not in map(
         setting_of, _recorded(run).variables
     )
@@ -175,12 +174,12 @@ def _in_sandbox(run: RunInfo) -> bool:
 
 def _needs_root(run: RunInfo) -> bool | None:
     """Return whether another run like this one needs root, or None if the present account will do."""
-    root = lookup(run, "command.root")
+    root = run["command"].get("root") if "command" in run else None
     if root and "state_dir" in map(setting_of, _recorded(run).variables):
         return True
     if _in_sandbox(run) and root is not False:
-        return None if "simulator" in texts_at(run, "marks") else True
-    return None if root is None else bool(root)
+        return None if "simulator" in run["marks"] else True
+    return root
 
 
 def _recorded(run: RunInfo) -> shell.PlaybookCommand:
@@ -198,13 +197,13 @@ def _recorded(run: RunInfo) -> shell.PlaybookCommand:
         [shell.starter_file(source) if source == _SANDBOX else source for source in inventory],
         variables,
         recorded.get("options", []),
-        text_at(run, "command.state_home"),
+        recorded.get("state_home", ""),
     )
 
 
 def _from_here(path: str, run: RunInfo) -> str:
     """Return how to name, in the current folder, a path that was given to a run."""
-    folder = text_at(run, "command.folder")
+    folder = run["command"].get("folder", "") if "command" in run else ""
     original = Path(folder, path)
     # A program's name may hold {arch}, and so need not exist.
     exists = os.path.exists(original.parent if "{" in original.name else original)
@@ -230,7 +229,7 @@ def _derive_command(run: RunInfo) -> RunCommand:
         run_settings[f"{PREFIX}fail_at"] = run["fail_at"]
     if run.get("profiling"):
         run_settings[f"{PREFIX}profile"] = "true"
-    inventory = _SANDBOX if run.get("cluster") == "sandbox" and "simulator" in texts_at(run, "marks") else "INVENTORY"
+    inventory = _SANDBOX if run.get("cluster") == "sandbox" and "simulator" in run["marks"] else "INVENTORY"
     return {"playbooks": [f"warren.load.{playbook}"], "inventory": [inventory], "settings": run_settings}
 
 

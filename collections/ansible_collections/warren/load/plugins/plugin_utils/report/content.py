@@ -14,14 +14,14 @@ from collections import Counter
 from ...module_utils.judge import causes
 from ...module_utils.judge.cause_table import SLOW_HARDWARE
 from ...module_utils.judge.model import Judgement
-from ...module_utils.records.measurement import lookup, require, rows_at
+from ...module_utils.records.measurements.calls import SlowCall
 from ...module_utils.text.units import pluralize, quantity
 from ..display.blocks import Fact, Table
 from ..explain.findings.evidence import BUSY, CLEANUP, MAX_HOSTS_NAMED, NOTICE, PROFILES, REAL_WORKERS, Finding
 from ..measure.containers.anatomy import MEANING
 from ..phases import capacity, standalone_phase
 from ..results import node_logs
-from ..results.model import AnatomyRow, Results
+from ..results.model import AnatomyRow, Results, program_of
 from . import known_defects, nodes, wording
 from .command import command, offered
 from .model import Problem, Report, ReportedObjective, Trust
@@ -41,16 +41,15 @@ def content(document: Results) -> Report:
     elif judgement["verdict"] != "pass":
         reason = wording.sentence(reason, capital=True)
     elif held_text := capacity.held_text(document["measurements"]):
-        bound = "" if lookup(document, "measurements.capacity.fails_at") else "at least "
+        search = document["measurements"].capacity
+        bound = "" if search.fails_at else "at least "
         reason = f"The cluster held {bound}{held_text}, and {reason}."
-        if any(
-            size.get("recovery") and size.get("failures") for size in rows_at(document, "measurements.capacity.sizes")
-        ):
+        if any(size.recovery and size.failures for size in search.sizes):
             reason += " It did not recover after a larger size had failed."
     figures, standalone = sections(document), standalone_phase(document)
     phase_sections = [section for section in figures if standalone and section.id in standalone.sections]
     started = str(run.get("started") or "")
-    simulated = lookup(document, "environment.program.simulator")
+    simulated = program_of(document).get("simulator")
     return Report(
         title="Warren load test",
         terminal_title="Warren Load Test Results",
@@ -75,7 +74,7 @@ def content(document: Results) -> Report:
         findings=findings,
         figures=figures,
         anatomy=_start_stages_table(document.get("anatomy") or []),
-        slowest=_slowest_calls_table(rows_at(document["measurements"], "latency.slowest")),
+        slowest=_slowest_calls_table(document["measurements"].latency.slowest),
         environment=tuple(
             Fact(name, text, "mark" if simulated and not index else "")
             for index, (name, text) in enumerate(wording.environment_facts(document))
@@ -126,9 +125,9 @@ def _subject(document: Results, *, sized: bool) -> str:
 def _trust(document: Results, reported: t.Sequence[Problem]) -> Trust:
     advise = not any(problem.offers(REAL_WORKERS) for problem in reported)
     marks = document["run"].get("marks") or []
-    generator = (document.get("audit") or {}).get("generator")
+    generator = document["audit"].generator
     return Trust(
-        fit=bool(generator.get("valid", True)) if isinstance(generator, dict) else None,
+        fit=generator.valid is not False if generator else None,
         audit=wording.audit_text(document),
         calibration=wording.calibration_text(document),
         marks=tuple(Fact(mark, wording.mark_sentence(mark, document, advise=advise)) for mark in marks),
@@ -198,10 +197,10 @@ def _brief_value(entry: Judgement, document: Results) -> str:
 
 def _fault_remark(entry: Judgement, document: Results) -> str:
     """Clarify what an objective counts, where its value would seem to contradict the fault's figures."""
-    if entry["id"] == "write-outage" and lookup(document, "measurements.failover.imposed"):
-        restarted = lookup(document, "measurements.loss.restart")
-        return "counted from the end of start-up" if restarted else "counted from the fault's end"
-    if entry["id"] == "containers-stable" and entry.get("value") and lookup(document, "measurements.loss.missing"):
+    loss = document["measurements"].loss
+    if entry["id"] == "write-outage" and document["measurements"].failover.imposed:
+        return "counted from the end of start-up" if loss.restart else "counted from the fault's end"
+    if entry["id"] == "containers-stable" and entry.get("value") and loss.missing:
         return "also counts stopped containers"
     return ""
 
@@ -252,14 +251,14 @@ def _start_stages_table(steps: t.Sequence[AnatomyRow]) -> Table | None:
     return Table(("Step", "", "Takes", "Timer"), rows) if rows else None
 
 
-def _slowest_calls_table(calls: t.Sequence[t.Mapping[str, object]]) -> Table | None:
+def _slowest_calls_table(calls: t.Sequence[SlowCall]) -> Table | None:
     """Return a table of the slowest calls. Their planned send times help to find them in the server's logs."""
     rows = tuple(
         (
-            datetime.datetime.fromtimestamp(require(call, "due"), datetime.UTC).isoformat(timespec="milliseconds"),
-            str(call["method"]),
-            quantity(require(call, "waited"), "ms"),
-            str(call["error"]),
+            datetime.datetime.fromtimestamp(call.due, datetime.UTC).isoformat(timespec="milliseconds"),
+            call.method,
+            quantity(call.waited, "ms"),
+            call.error,
         )
         for call in calls
     )

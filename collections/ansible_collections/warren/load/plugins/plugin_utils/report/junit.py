@@ -29,12 +29,11 @@ from ansible import constants as C  # noqa: N812, Ansible's own name for it
 
 from ...module_utils.judge.conclusion import miss_text
 from ...module_utils.judge.model import Judgement, RunVerdict
-from ...module_utils.records.measurement import text_at, tree_at
 from ...module_utils.text.units import number, quantity
 from ..ansible_glue import shell
 from ..display.ci_commands import without_attachments
 from ..measure.processes import start_crashes
-from ..results.model import Results
+from ..results.model import Results, program_of
 from .banner import problem_lines
 from .banner import render as render_lines
 from .content import run_problems
@@ -134,11 +133,12 @@ def render(suite: Suite) -> bytes:
 
 def run_suite(document: Results, folder: str) -> Suite:
     """Return the suite of the run whose results are in ``folder``."""
+    controller = document["environment"].get("controller")
     return Suite(
         suite_name(document["run"]),
         document_cases(document, folder),
         str(document["run"].get("started") or "")[:19],
-        text_at(document, "environment.controller.host"),
+        controller.get("host") or "" if controller else "",
         suite_properties(document, folder),
     )
 
@@ -163,7 +163,7 @@ def suite_name(run: t.Mapping[str, object]) -> str:
 def suite_properties(document: Results, folder: str = "") -> dict[str, str]:
     """Return the suite properties that identify a run: the program, the load and the cluster."""
     run, environment = document["run"], document["environment"]
-    program = tree_at(environment, "program") or {"name": environment.get("program")}
+    program = program_of(document)
     managers = environment.get("managers")
     properties = {
         "results": folder,
@@ -178,7 +178,7 @@ def suite_properties(document: Results, folder: str = "") -> dict[str, str]:
         "program": program.get("name"),
         "program_sha256": program.get("sha256"),
         "program_version": program.get("version"),
-        "managers": len(managers) if isinstance(managers, list) else None,
+        "managers": None if managers is None else len(managers),
         "workers": environment.get("workers_ready"),
         "verdict": document["judgement"]["verdict"],
     }

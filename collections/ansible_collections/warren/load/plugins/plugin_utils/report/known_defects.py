@@ -8,7 +8,6 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils.api.known_defects import ABSENT, MANUAL, NOT_TESTED, SEEN
-from ...module_utils.records.measurement import text_at, texts_at, tree_at
 from ..measure.entries import Entry, fact
 
 if t.TYPE_CHECKING:
@@ -19,11 +18,11 @@ if t.TYPE_CHECKING:
 
 def _by_state(document: Results) -> tuple[list[str], list[str], list[str]]:
     """Return the defects that were seen, those that were absent, and the listed ones that were not tested."""
-    rows = tree_at(document, "measurements.defects")
+    rows = document["measurements"].defects
     seen, absent, untested = (
-        [name for name, row in rows.items() if text_at(row, "state") == state] for state in (SEEN, ABSENT, NOT_TESTED)
+        [name for name, row in rows.items() if row.state == state] for state in (SEEN, ABSENT, NOT_TESTED)
     )
-    return seen, absent, [name for name in untested if name in texts_at(document, "run.fixed")]
+    return seen, absent, [name for name in untested if name in document["run"].get("fixed", [])]
 
 
 def sentences(document: Results) -> Iterator[tuple[str, str]]:
@@ -31,7 +30,7 @@ def sentences(document: Results) -> Iterator[tuple[str, str]]:
 
     A listed defect that was seen is left out, because it is a problem.
     """
-    (seen, absent, untested), fixed = _by_state(document), texts_at(document, "run.fixed")
+    (seen, absent, untested), fixed = _by_state(document), document["run"].get("fixed", [])
     if unlisted_seen := [name for name in seen if name not in fixed]:
         label = "Known defects seen" if unlisted_seen == seen else "Other known defects seen"
         yield f"{label}: {', '.join(unlisted_seen)} ({MANUAL}).", ""
@@ -45,7 +44,7 @@ def sentences(document: Results) -> Iterator[tuple[str, str]]:
 
 
 def section(document: Results) -> Iterator[Entry]:
-    rows, fixed = tree_at(document, "measurements.defects"), texts_at(document, "run.fixed")
+    rows, fixed = document["measurements"].defects, document["run"].get("fixed", [])
     seen, absent, untested = _by_state(document)
     if not (seen or absent or untested):
         return
@@ -53,7 +52,7 @@ def section(document: Results) -> Iterator[Entry]:
     for label, names in (("Seen", seen), ("Absent", absent)):
         if names:
             yield fact(label, ", ".join(names))
-            yield from (fact(f"  {name}", text_at(rows[name], "note")) for name in names)
+            yield from (fact(f"  {name}", rows[name].note) for name in names)
     if unlisted_absent := [name for name in absent if name not in fixed]:
         yield fact("To Fail on a Relapse", f"-e warren_load_fixed={','.join([*fixed, *unlisted_absent])}")
     if untested:

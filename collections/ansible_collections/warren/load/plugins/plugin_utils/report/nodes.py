@@ -12,11 +12,11 @@ import typing as t
 from collections import Counter
 
 from ...module_utils.api.timers import HEARTBEAT, WORKER_POLL
-from ...module_utils.records.measurement import count_at, counts_at, rows_at, text_at, tree_at, value_at, value_of
+from ...module_utils.records.measurements.resources import HollowStats
 from ...module_utils.text.units import number, pluralize, truncate_list
 from ..measure.entries import Entry, fact, main_fact
 from ..measure.rounds import in_rounds
-from ..results.model import Measurements, Results
+from ..results.model import Results
 from .command import global_command
 
 if t.TYPE_CHECKING:
@@ -49,29 +49,27 @@ class SlowestStarts:
 
 def containers_by_node(document: Results) -> list[int]:
     """Return the number of containers on each node, including ready nodes without any. Empty if it is unknown."""
-    counts = list(counts_at(document["measurements"], "await.placement").values())
+    counts = list(document["measurements"].await_.placement.values())
     if not any(counts) or _truncated(document, "await.placement"):
         return []
-    ready = count_at(document["measurements"], "await.nodes_ready")
+    ready = document["measurements"].await_.nodes_ready
     if ready is None:  # no manager answered at the end of the wait
-        ready = count_at(document, "environment.workers_ready") or 0
+        ready = document["environment"].get("workers_ready", 0)
     return counts + [0] * (ready - len(counts)) if ready <= MAX_NODES else []
 
 
 def starts(document: Results) -> SlowestStarts | None:
     """Return the nodes' start times, or None if too few nodes have one or the times cannot be trusted."""
-    awaited = tree_at(document["measurements"], "await")
-    times = ((node, value_of(reading)) for node, reading in tree_at(awaited, "start_by_node").items())
-    seconds = {node: took for node, took in times if took is not None}
-    poll_resolution = value_at(awaited, "create_to_running_resolution_max")
-    unreliable = count_at(awaited, "impossible") or _truncated(document, "await.start_by_node")
+    awaited = document["measurements"].await_
+    seconds = {node: float(took) for node, took in awaited.start_by_node.items()}
+    poll_resolution = awaited.create_to_running_resolution_max.value
+    unreliable = awaited.impossible or _truncated(document, "await.start_by_node")
     if len(seconds) < MIN_NODES or poll_resolution is None or unreliable:
         return None
     # A worker finds a container at its next poll, and reports it with its next heartbeat. We see that at our next poll.
-    noise = (WORKER_POLL + HEARTBEAT) / (value_at(document, "environment.clock_factor") or 1.0) + poll_resolution
+    noise = (WORKER_POLL + HEARTBEAT) / (document["environment"].get("clock_factor") or 1.0) + poll_resolution
     # The scheduler serves one node after another, and a node is not slow because it was served last.
-    min_latency, max_latency = (value_at(awaited, f"scheduling_latency.{name}") or 0.0 for name in ("min", "max"))
-    noise += max_latency - min_latency
+    noise += (awaited.scheduling_latency.max.value or 0.0) - (awaited.scheduling_latency.min.value or 0.0)
     return SlowestStarts(dict(sorted(seconds.items(), key=lambda pair: -pair[1])), noise)
 
 
@@ -108,9 +106,10 @@ def section(document: Results) -> Iterator[Entry]:
     yield make_fact("Containers per Node", counts_text(counts) + rounds_text)
     if slowest := slowest_text(document):
         yield make_fact("Slowest to Start", slowest)
-    yield from _missed_deadlines(tree_at(measurements, "hollow"))
-    for name, path, unit in (("Worker CPU", "cpu_share", "% of a core"), ("Worker Memory", "rss_peak", "MB")):
-        rows = ((value_at(row, path), text_at(row, "name")) for row in rows_at(measurements, "resources.workers"))
+    yield from _missed_deadlines(measurements.hollow)
+    cpu = [(row.cpu_share.value, row.name) for row in measurements.resources.workers]
+    memory = [(row.rss_peak.value, row.name) for row in measurements.resources.workers]
+    for name, rows, unit in (("Worker CPU", cpu, "% of a core"), ("Worker Memory", memory, "MB")):
         usage = [(value, worker) for value, worker in rows if value is not None]
         if len(usage) >= MIN_NODES and not _truncated(document, "resources.workers"):
             (highest, worker), median = max(usage), statistics.median(value for value, _worker in usage)
@@ -129,13 +128,13 @@ def counts_text(counts: list[int]) -> str:
 
 def slowest_text(document: Results) -> str:
     """Name the node that was slowest to run its containers, if it differs by more than noise. Empty if not measured."""
-    awaited = tree_at(document["measurements"], "await")
+    awaited = document["measurements"].await_
     start_times = starts(document)
     if not start_times:
         return ""
-    if idle_nodes := [node for node in counts_at(awaited, "placement") if node not in start_times.seconds]:
+    if idle_nodes := [node for node in awaited.placement if node not in start_times.seconds]:
         return f"{truncate_list(idle_nodes, 3)}, on which no container ran"
-    if waiting := count_at(awaited, "not_running"):
+    if waiting := awaited.not_running:
         return f"unknown, because {pluralize(waiting, 'container')} never ran"
     longest = number(max(start_times.seconds.values()))
     if not (slow_nodes := start_times.slow):
@@ -144,10 +143,10 @@ def slowest_text(document: Results) -> str:
     return f"{slow_nodes[0]} ({longest}s, median {number(start_times.median)}s){overflow}"
 
 
-def _missed_deadlines(hollow: Measurements) -> Iterator[Entry]:
-    missed = sum((Counter(counts_at(by_node)) for by_node in tree_at(hollow, "missed_by").values()), Counter[str]())
+def _missed_deadlines(hollow: HollowStats) -> Iterator[Entry]:
+    missed = sum(map(Counter, hollow.missed_by.values()), Counter[str]())
     # Earlier releases stored the counts of only one process, since its start. Those can differ from the run's total.
-    if missed and missed.total() == count_at(hollow, "missed_deadlines"):
+    if missed and missed.total() == hollow.missed_deadlines:
         highest = max(missed.values())
         worst_nodes = truncate_list([node for node, count in missed.items() if count == highest], 2)
         yield fact(

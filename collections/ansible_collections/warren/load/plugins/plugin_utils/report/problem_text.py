@@ -14,7 +14,6 @@ from ...module_utils.judge import cause_evidence, cause_table, causes
 from ...module_utils.judge.cause_table import SLOW_HARDWARE, STATED_ERROR, STORED_PROFILE
 from ...module_utils.judge.conclusion import is_failing, miss_text
 from ...module_utils.judge.model import Judgement, RunVerdict
-from ...module_utils.records.measurement import text_at
 from ...module_utils.text.units import all_of, number, pluralize, quantity, truncate_list
 from ..display.wording import advice_and_command
 from ..explain.families.containers import BYSTANDERS
@@ -133,7 +132,7 @@ def _with_history(problem: Problem, group: CauseGroup, document: Results) -> Pro
     )
     if not histories or group.is_crash or group.test_bed:
         return problem
-    main_evidence, logged = problem.evidence[:MAX_EVIDENCE], [row["text"] for row in histories[0]["said"]]
+    main_evidence, logged = problem.evidence[:MAX_EVIDENCE], [row.text for row in histories[0]["said"]]
     further = [text for text in problem.evidence[MAX_EVIDENCE:] if not any(line in text for line in logged)]
     story = history_text.story(histories[0], main_evidence)
     return dataclasses.replace(problem, evidence=[*main_evidence, *further], history=story)
@@ -155,7 +154,8 @@ def _describe_relapse(group: CauseGroup, document: Results) -> Problem:
     subject = f"The defects {names} are" if several else f"The defect {names} is"
     title = f"{subject} listed as fixed, but {', and '.join(defect.symptom for defect in defects)}"
     evidence = [text for finding in quoted for text in (finding.sentence, *finding.details)]
-    evidence = evidence or [sentence(text_at(document, f"measurements.defects.{defect.id}.note")) for defect in defects]
+    seen = document["measurements"].defects
+    evidence = evidence or [sentence(seen[defect.id].note) for defect in defects if defect.id in seen]
     link = f"See {defects[0].reference}."
     return Problem(
         "fail",
@@ -200,10 +200,10 @@ def _describe_miss(group: CauseGroup, document: Results) -> Problem:
         brief = title.rstrip(".") if len(title) <= MAX_BRIEF else miss_text(main_row)
     elif group.verdict == "inconclusive":
         title = f"{main_row['label']} may or may not meet its limit"
-    elif main_row.get("failing") and text_at(document, "measurements.resources.small_host.host"):
+    elif main_row.get("failing") and document["measurements"].resources.small_host.host:
         brief = f"The host is too small to judge {pluralize(len(group.rows), 'objective')}"
     elif main_row.get("failing") and (
-        text_at(document, "audit.managers.disturbance") or shortages_by_phase(document["measurements"])
+        document["audit"].managers.disturbance or shortages_by_phase(document["measurements"])
     ):
         brief = f"The host was too busy to judge {pluralize(len(group.rows), 'objective')}"
     with_advice = [finding for finding in symptoms if causes.family(main_row) in finding.families and finding.advice]
@@ -332,7 +332,7 @@ def _doubt(group: CauseGroup, document: Results) -> Iterator[str]:
     if group.in_doubt:
         row, busy = invalid[0], busy_host(group.findings)
         note = sentence(row["note"], capital=True)
-        why = busy.sentence if busy and busy.id == "manager-disturbed" and not document["audit"].get("test_bed") else ""
+        why = busy.sentence if busy and busy.id == "manager-disturbed" and not document["audit"].test_bed else ""
         if is_failing(row):
             stands = group.verdict == "fail"
             outcome = "The failures stand even allowing for that." if stands else "That may explain the miss."
@@ -368,7 +368,7 @@ def _next_step(group: CauseGroup, findings: Sequence[Finding], document: Results
         busy = busy_host(group.findings)
         return (busy and busy.advice) or "Run again when no other program uses the host.", ""
     setting = _SAMPLES.get(family)
-    if family in ("calls", "memory") and "hold" in document["measurements"]:
+    if family in ("calls", "memory") and document["measurements"].hold:
         setting = "hold"
     elif family == "containers" and main_row.get("at_least"):
         setting = "await_deadline"

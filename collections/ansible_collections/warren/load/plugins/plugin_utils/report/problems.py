@@ -13,7 +13,6 @@ from ...module_utils.judge import cause_evidence, causes
 from ...module_utils.judge.cause_evidence import Miss
 from ...module_utils.judge.cause_table import NOT_UNDONE, START_CRASH
 from ...module_utils.judge.model import Judgement, Verdict
-from ...module_utils.records.measurement import text_at, tree_at
 from ...module_utils.text.units import all_of, pluralize
 from ..explain.families.findings import LAST_PHASES
 from ..explain.findings.evidence import BUSY, Finding
@@ -75,10 +74,10 @@ class _Unsorted:
         ]
 
     def groups(self) -> list[CauseGroup]:
-        verdict, test_bed = self._document["judgement"]["verdict"], tree_at(self._document, "audit.test_bed")
-        if test_bed and verdict == ("error" if test_bed["kind"] == NOT_UNDONE else "invalid"):
+        verdict, test_bed = self._document["judgement"]["verdict"], self._document["audit"].test_bed
+        if test_bed and verdict == ("error" if test_bed.kind == NOT_UNDONE else "invalid"):
             # Whatever else went wrong may follow from the broken test bed.
-            failure = Finding("test-bed", "problem", text_at(test_bed, "failure"), advice=text_at(test_bed, "remedy"))
+            failure = Finding("test-bed", "problem", test_bed.failure, advice=test_bed.remedy)
             return [CauseGroup(verdict, self._rows, self._take(lambda finding: finding.severity == "problem"), failure)]
         groups = [*self._listed_defects(), *self._failures(), *self._start_crashes()]
         groups += self._undecided("invalid")

@@ -9,19 +9,13 @@ from __future__ import annotations
 import itertools
 import typing as t
 
-from ...module_utils.records.measurement import (
-    count_at,
-    lookup,
-    read,
-    rows_at,
-    tail_of,
-    text_at,
-    tree_at,
-    value_at,
-    value_of,
-)
-from ...module_utils.records.measurements.profiles import Profiles
-from ...module_utils.records.shapes import load
+from ...module_utils.records.figures import Figure
+from ...module_utils.records.measurement import read, tail_of, value_of
+from ...module_utils.records.measurements.calls import LatencyResult, MethodCalls, ProbeServices
+from ...module_utils.records.measurements.processes import PeakPhase, ProcessRow
+from ...module_utils.records.measurements.resources import Cost
+from ...module_utils.records.measurements.services import AwaitResult, CleanupResult, CreateResult
+from ...module_utils.records.measurements.tree import Measurements
 from ...module_utils.text.units import number, pluralize, quantity
 from ..display.blocks import Fact, Note, Section, Table
 from ..display.wording import rate_text
@@ -33,23 +27,17 @@ from ..measure.rounds import in_rounds
 from ..phases import PHASES, standalone_phase
 from ..phases.await_containers import is_scheduler_test
 from ..profiles.profile_lines import cost, pages_text, summary
-from ..results.model import Measurements, Results
+from ..results.model import Results, program_of
 from . import known_defects, nodes
 from .wording import audit_text, build_text, objective_caveats, seconds_text
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Callable, Iterator, Sequence
 
     from ...module_utils.judge.model import Judgement
 
 # The metrics that are shown for a built-in step. A custom step shows all of its metrics.
 STEP_FIGURES = ("created", "running", "deleted", "duration")
-_COSTS = (
-    ("CPU ", "cpu_share", "%"),
-    ("written ", "disk.written", "MB"),
-    ("folder +", "disk.folder_growth", "MB"),
-    ("log ", "log.size", "KB"),
-)
 
 
 def sections(document: Results) -> tuple[Section, ...]:
@@ -93,21 +81,19 @@ def load_started(document: Results) -> bool:
     return bool(document.get("plan") or PHASES.keys() & document["measurements"].keys())
 
 
-def _creation_rate(measured: Measurements) -> str:
+def _creation_rate(create: CreateResult) -> str:
     """Format the rate that is judged. If it is that of the probe services, add the rate from the progress output."""
-    burst_rate, judged_rate = value_at(measured, "create.rate"), value_at(measured, "create.overall_rate")
+    burst_rate, judged_rate = create.rate.value, create.overall_rate.value
     if burst_rate is None:
         return "not measured"
     if judged_rate is not None and number(judged_rate) != number(burst_rate):
         return f"{number(judged_rate)} services/s under load ({number(burst_rate)}/s in the first burst)"
-    return f"{number(burst_rate)} services/s" + (", as capped" if lookup(measured, "create.rate.capped") else "")
+    return f"{number(burst_rate)} services/s" + (", as capped" if create.rate.capped else "")
 
 
-def _failed_creations(measured: Measurements) -> Iterator[Entry]:
+def _failed_creations(create: CreateResult) -> Iterator[Entry]:
     """Count failed creations as the objective does. Add a breakdown if the progress output missed some."""
-    failed, unanswered, probes = (
-        count_at(measured, f"create.{name}") for name in ("failed", "ambiguous", "probes_failed")
-    )
+    failed, unanswered, probes = create.failed, create.ambiguous, create.probes_failed
     in_burst = (failed or 0) + (unanswered or 0)
     yield main_fact("Failed Creations", "not measured" if failed is None else in_burst + (probes or 0))
     if probes:
@@ -118,12 +104,12 @@ def _failed_creations(measured: Measurements) -> Iterator[Entry]:
 
 def _configuration(document: Results) -> Iterator[Entry]:
     run, measured = document["run"], document["measurements"]
-    created = count_at(measured, "create.created", "create.found")
+    created = None if measured.create.created is None else measured.create.created + (measured.create.found or 0)
     yield "Test Configuration"
     if run.get("scenario") not in (None, "load"):
         yield main_fact("Scenario", run["scenario"])
-    if "simulator" not in (run.get("marks") or []):
-        yield main_fact("Build", build_text(tree_at(document, "environment.program")))
+    if "simulator" not in run["marks"]:
+        yield main_fact("Build", build_text(program_of(document)))
     if standalone_phase(document):
         return
     yield main_fact("Scale", run.get("scale", "custom"))
@@ -148,129 +134,122 @@ def _results(document: Results) -> Iterator[Entry]:
     yield main_fact("Total Duration", duration)
     if not load_started(document):
         yield main_fact("Load", "never started")
-    yield main_fact("Service Creation Rate", _creation_rate(measured))
-    yield from _failed_creations(measured)
-    probes = tree_at(measured, "latency.probes") or tree_at(measured, "await.probes")
+    create, awaited = measured.create, measured.await_
+    yield main_fact("Service Creation Rate", _creation_rate(create))
+    yield from _failed_creations(create)
+    probes = measured.latency.probes or awaited.probes
     if probes:
         yield _probe_services(probes)
-    kind = "response_time" if value_at(measured, "create.rate_planned") else "service_time"
-    yield from percentiles("Create Latency", lookup(measured, f"create.{kind}"), "p50 p95 p99 max")
+    create_times = create.response_time if create.rate_planned else create.service_time
+    yield from percentiles("Create Latency", create_times, "p50 p95 p99 max")
     yield from _containers_running(measured)
-    if probes and not is_scheduler_test(run.get("phases") or []):
-        yield from percentiles("Scheduling Latency", lookup(measured, "await.overall_scheduling_latency"))
-        yield from _burst_placed(measured)
+    if probes and not is_scheduler_test(run["phases"]):
+        yield from percentiles("Scheduling Latency", awaited.overall_scheduling_latency)
+        yield from _burst_placed(awaited)
     else:
-        yield from percentiles("Scheduling Latency", lookup(measured, "await.scheduling_latency"))
-    yield from _create_to_running(measured)
+        yield from percentiles("Scheduling Latency", awaited.scheduling_latency)
+    yield from _create_to_running(awaited)
     yield from _start_time_breakdown(document)
     yield from _polling(document)
-    yield from _latency(measured)
-    yield from _measured_calls(measured)
-    yield from _cost_per_call(measured)
-    yield from _warm_up(measured)
+    yield from _latency(measured.latency)
+    yield from _measured_calls(measured.latency)
+    yield from _cost_per_call(measured.cost)
+    yield from _warm_up(measured.latency)
     yield fact("Generator", audit_text(document))
-    yield from _cleanup(measured)
+    yield from _cleanup(measured.cleanup)
 
 
-def _probe_services(probes: Measurements) -> Fact:
-    text = f"{probes['sent']}, {probes['failed']} failed, {probes['unplaced']} never placed"
-    if period := value_at(probes, "scheduler_period"):
+def _probe_services(probes: ProbeServices) -> Fact:
+    text = f"{probes.sent}, {probes.failed} failed, {probes.unplaced} never placed"
+    if period := probes.scheduler_period.value:
         text += f", scheduler period {number(period)}s"
     return fact("Probe Services", text)
 
 
 def _containers_running(measured: Measurements) -> Iterator[Entry]:
-    expected = count_at(measured, "await.expected")
-    running = count_at(measured, "await.running")
+    expected, running = measured.await_.expected, measured.await_.running
     if expected is None or running is None:
         return
-    first_sent = value_at(measured, "create.first_sent")
-    last_running = value_at(measured, "await.last_running")
+    first_sent, last_running = measured.create.first_sent, measured.await_.last_running
     text = f"{running} of {expected}"
     if running < expected:  # some containers never started, so report how long the run waited for them
-        if waited := value_at(measured, "await.duration"):
+        if waited := measured.await_.duration:
             text += f" in the end, after {number(waited)}s of waiting"
     elif first_sent and last_running:
         text += f" after {number(last_running - first_sent)}s"
     yield fact("Containers Running", text)
 
 
-def _burst_placed(measured: Measurements) -> Iterator[Entry]:
-    placement_rate = value_at(measured, "await.scheduler.rate")
+def _burst_placed(awaited: AwaitResult) -> Iterator[Entry]:
+    placement_rate = awaited.scheduler.rate.value
     if not placement_rate:
         return
-    if took := read(measured, "await.scheduler.duration"):
+    if took := read(awaited.scheduler.duration):
         yield fact("Burst Placed", f"{number(placement_rate / 60)} containers/s, in {took}s from the first create")
 
 
-def _create_to_running(measured: Measurements) -> Iterator[Entry]:
+def _create_to_running(awaited: AwaitResult) -> Iterator[Entry]:
     """Yield the percentiles of the containers' start times, with the resolution of the polls in the title."""
     title = "Create to Running"
-    resolution = value_at(measured, "await.create_to_running_resolution")
+    resolution = awaited.create_to_running_resolution.value
     if resolution is not None:
         title += f", to within {number(resolution)}s"
-    worst_resolution = value_at(measured, "await.create_to_running_resolution_max")
+    worst_resolution = awaited.create_to_running_resolution_max.value
     if resolution and worst_resolution and worst_resolution > 1.5 * resolution:
         title += f" (some {number(worst_resolution)}s)"
-    yield from percentiles(title, lookup(measured, "await.create_to_running"))
+    yield from percentiles(title, awaited.create_to_running)
 
 
 def _polling(document: Results) -> Iterator[Entry]:
     """Yield how often the run polled for running containers, and what that cost."""
     measured = document["measurements"]
-    polls = count_at(measured, "await.polls")
-    share = value_at(measured, "await.poll_share")
+    polls, share = measured.await_.polls, measured.await_.poll_share
     if polls is None or share is None:
         return
     text = f"{polls} polls" if polls != 1 else "1 poll"
     if polls > 1:
         text += f", {number(share)}% of the time"
-    marks = document["run"].get("marks") or []
-    cpu_seconds = None if "simulator" in marks else value_at(measured, "await.poll_cpu_estimate")
+    cpu_seconds = None if "simulator" in document["run"]["marks"] else measured.await_.poll_cpu_estimate
     if cpu_seconds is not None:  # the CPU cost is only a rough estimate, so show one significant digit
         text += f", about {float(format(1e3 * cpu_seconds, '.1g')):g}ms CPU of the managers"
-    if early_polls := count_at(measured, "create.polls"):
+    if early_polls := measured.create.polls:
         text += f"; {early_polls} more while services were created"
     yield fact("Polling", text)
 
 
-def _measured_calls(measured: Measurements) -> Iterator[Entry]:
+def _measured_calls(latency: LatencyResult) -> Iterator[Entry]:
     """Yield how many calls the latency step timed, how they were sent, and how many failed."""
-    calls = count_at(measured, "latency.calls")
+    calls = latency.calls
     if calls is None:
         return
-    planned = value_at(measured, "latency.rate_planned")
-    at_a_time = count_at(measured, "latency.concurrency")
-    if planned:
-        text = f"{calls} {rate_text(lookup(measured, 'latency.arrivals'), planned)}"
-    else:
-        text = f"{calls}, {at_a_time} at a time"
-    text += f", {count_at(measured, 'latency.error_count') or 0} errors"
-    if unsent := count_at(measured, "latency.unsent"):
+    planned = latency.rate_planned
+    text = f"{calls} {rate_text(latency.arrivals, planned)}" if planned else f"{calls}, {latency.concurrency} at a time"
+    text += f", {latency.error_count or 0} errors"
+    if unsent := latency.unsent:
         text += f", {unsent} unsent"
-    tail = tail_of(lookup(measured, "latency.send_lag"))
-    lag = value_at(measured, f"latency.send_lag.{tail}")
+    tail = tail_of(latency.send_lag)
+    lag = value_of(latency.send_lag.statistics.get(tail))
     if lag is not None:
         text += f", send lag {tail} {number(lag)}ms"
     yield fact("Measured Calls", text)
 
 
-def _warm_up(measured: Measurements) -> Iterator[Entry]:
-    if calls := count_at(measured, "latency.warm_up.calls"):
-        seconds = value_at(measured, "latency.warm_up.seconds") or 0.0
+def _warm_up(latency: LatencyResult) -> Iterator[Entry]:
+    if calls := latency.warm_up.calls:
+        seconds = latency.warm_up.seconds or 0.0
         yield fact("Warm-Up", f"{calls} calls in {number(seconds)}s, not counted")
 
 
-def _cleanup(measured: Measurements) -> Iterator[Entry]:
+def _cleanup(cleanup: CleanupResult) -> Iterator[Entry]:
     """Yield what became of the containers' records, and how long the cleanup took."""
-    purged = count_at(measured, "cleanup.containers_purged")
+    purged = cleanup.containers_purged
     if purged is None:
         return
-    leftovers = sum(count_at(measured, f"cleanup.{name}") or 0 for name in ("containers_left", "services_left"))
-    seconds = value_at(measured, "cleanup.duration")
-    by_warren = count_at(measured, "cleanup.containers_removed_by_warren")
+    leftovers = (cleanup.containers_left or 0) + (cleanup.services_left or 0)
+    seconds = cleanup.duration
+    by_warren = cleanup.containers_removed_by_warren
     by_warren_text = f", {by_warren} removed by Warren" if by_warren else ""
-    discarded = count_at(measured, "cleanup.containers_discarded")
+    discarded = cleanup.containers_discarded
     if discarded is None:
         text = f"{purged} records purged{by_warren_text}, {leftovers} left"
     else:
@@ -280,9 +259,9 @@ def _cleanup(measured: Measurements) -> Iterator[Entry]:
     yield fact("Cleanup", text)
 
 
-def _cost_per_call(measured: Measurements) -> Iterator[Entry]:
+def _cost_per_call(costs: Cost) -> Iterator[Entry]:
     """Yield the managers' CPU time and allocations per measured call, unless both are unknown."""
-    cpu, allocated = (value_at(measured, f"cost.{name}_per_call") for name in ("cpu", "allocated"))
+    cpu, allocated = costs.cpu_per_call.value, costs.allocated_per_call.value
     if cpu is None and allocated is None:
         return
     parts = (
@@ -298,30 +277,28 @@ def _start_time_breakdown(document: Results) -> Iterator[Entry]:
     if not steps or steps["assignment"]["high"] is None:
         return
     measured = document["measurements"]
-    scheduling = value_at(measured, "await.scheduling_latency.mean") or 0.0
+    scheduling = measured.await_.scheduling_latency.mean.value or 0.0
     parts = [f"create {seconds_text(steps['commit']['low'], steps['commit']['high'])}"]
     parts.append(f"scheduler {seconds_text(scheduling, scheduling)}")
-    total = value_at(measured, "await.create_to_running.mean")
+    total = measured.await_.create_to_running.mean.value
     if steps["heartbeat"]["high"] is not None and total is not None:
         worker_time = max(0.0, total - scheduling)
         parts.append(f"worker {seconds_text(max(0.0, worker_time - (steps['look']['timer'] or 0.0)), worker_time)}")
     yield fact("Where the Time Goes", ", ".join(parts))
 
 
-def _latency(measured: Measurements) -> Iterator[Entry]:
+def _latency(latency: LatencyResult) -> Iterator[Entry]:
     """Yield the latency percentiles of all calls, and of each method if there are several.
 
     A closed loop has no planned send times, so it reports service times instead of response times.
     """
-    methods = rows_at(measured, "latency.methods")
-    names = [str(lookup(measured, "latency.method")), *(f"  {row['method']}" for row in methods)]
-    closed_loop = value_at(measured, "latency.rate_planned") is None
-    title = f"API Latency ({'all calls' if len(methods) > 1 else names[0]}{', closed loop' if closed_loop else ''})"
-    for name, calls in zip([title, *names[1:]], [lookup(measured, "latency"), *methods], strict=True):
-        times = lookup(calls, "service_time" if closed_loop else "response_time")
-        yield from percentiles(name, times, "p50 p95 p99 max")
-        if len(methods) < 2:
-            break
+    closed_loop = latency.rate_planned is None
+    methods = latency.methods if len(latency.methods) > 1 else []
+    title = f"API Latency ({'all calls' if methods else latency.method}{', closed loop' if closed_loop else ''})"
+    lines: list[tuple[str, LatencyResult | MethodCalls]] = [(title, latency)]
+    lines += [(f"  {row.method}", row) for row in methods]
+    for name, calls in lines:
+        yield from percentiles(name, calls.service_time if closed_loop else calls.response_time, "p50 p95 p99 max")
 
 
 def _steps(document: Results) -> Iterator[Entry]:
@@ -330,43 +307,39 @@ def _steps(document: Results) -> Iterator[Entry]:
     The report's Results section lacks this detail: it sums all create steps and shows only the last step's latency.
     """
     shown_apart = rollouts.rollouts(document["measurements"]) | kills(document["measurements"])
-    recorded = tree_at(document["measurements"], "steps")
-    steps = {key: tree_at(step) for key, step in recorded.items() if key not in shown_apart}
+    steps = {key: step for key, step in document["measurements"].steps.items() if key not in shown_apart}
     if steps:
         yield "Steps"
-    for key, step in steps.items():
-        calls = tree_at(step, "planned") or step
+    for key, step in steps.items():  # a user's step can have any keys
+        calls = planned if isinstance(planned := step.get("planned"), dict) and planned else step
         if "response_time" in calls and "method" in calls:
             yield from percentiles(key, calls["response_time"], "p50 p95 p99 max")
             continue
         figures = (
             STEP_FIGURES if any(isinstance(value, list) or name == "causes" for name, value in step.items()) else step
         )
-        values = ((name, value_of(step.get(name)), text_at(step, f"{name}.unit")) for name in figures)
         texts = (
-            f"{name} {quantity(value, 's' if name == 'duration' else unit or '1')}"
-            for name, value, unit in values
-            if value is not None
+            f"{name} {quantity(figure.value, 's' if name == 'duration' else figure.unit or '1')}"
+            for name in figures
+            if (figure := read(step.get(name)))
         )
         yield fact(key, ", ".join(texts))
 
 
 def _process_costs(document: Results) -> Iterator[Entry]:
     """Yield a line with the cost of the manager that used the most CPU, and one for the worker that did."""
-    lines = []
-    for kind in ("manager", "worker"):
-        rows = rows_at(document["measurements"], f"resources.{kind}s")
-        row = max(rows, key=lambda row: value_at(row, "cpu_share") or 0.0, default={})
-        figures = [(name, value, unit) for name, path, unit in _COSTS if (value := value_at(row, path)) is not None]
-        # A file system in memory counts no writes, although the folder grows.
-        figures = [figure for figure in figures if figure[1] or figure[2] == "%"]
-        if figures:
-            figures = [
-                (name, value / 1024, "MB") if unit == "KB" and value >= 1024 else (name, value, unit)
-                for name, value, unit in figures
-            ]
-            text = ", ".join(name + quantity(value, unit).replace(" ", "") for name, value, unit in figures)
-            lines.append(main_fact(f"{kind.capitalize()} Cost", text))
+    lines, resources = [], document["measurements"].resources
+    for kind, rows in (("Manager", resources.managers), ("Worker", resources.workers)):
+        row = max(rows, key=lambda row: row.cpu_share.value or 0.0, default=ProcessRow())
+        log_kb = row.log.size.value or 0.0
+        costs = (
+            ("CPU ", row.cpu_share.value, "%"),
+            ("written ", row.disk.written.value or None, "MB"),  # a file system in memory counts no writes
+            ("folder +", row.disk.folder_growth.value or None, "MB"),
+            ("log ", log_kb / 1024, "MB") if log_kb >= 1024 else ("log ", log_kb or None, "KB"),
+        )
+        if texts := [name + quantity(value, unit).replace(" ", "") for name, value, unit in costs if value is not None]:
+            lines.append(main_fact(f"{kind} Cost", ", ".join(texts)))
     if lines:
         yield "Cost"
         yield from lines
@@ -374,14 +347,14 @@ def _process_costs(document: Results) -> Iterator[Entry]:
 
 def _memory(document: Results) -> Iterator[Entry]:
     yield "Memory Usage"
-    resources = tree_at(document["measurements"], "resources")
-    marks = document["run"].get("marks") or []
-    peaks = list(_peak_memory(resources, "manager", simulated="simulator" in marks))
-    peaks += _peak_memory(resources, "worker")
+    resources = document["measurements"].resources
+    simulated = "simulator" in document["run"]["marks"]
+    peaks = list(_peak_memory("Manager", resources.manager_rss_max, resources.managers, simulated=simulated))
+    peaks += _peak_memory("Worker", resources.worker_rss_max, resources.workers)
     yield from peaks
-    container_mb = value_at(resources, "container_memory")
+    container_mb = resources.container_memory.value
     if container_mb is not None:
-        count = lookup(resources, "container_memory.n")
+        count = resources.container_memory.n
         yield fact("Containers", f"{container_mb:.0f}MB for {count} with their shims, excluding Warren's processes")
     if not peaks:
         yield main_fact("Manager", "not measured")
@@ -390,19 +363,16 @@ def _memory(document: Results) -> Iterator[Entry]:
             yield _memory_note(entry, entry["level"])
 
 
-def _peak_memory(resources: Measurements, kind: str, *, simulated: bool = False) -> Iterator[Entry]:
-    """Yield the memory of the largest process of a ``kind``, "manager" or "worker", if any was sampled."""
-    peak_mb = value_at(resources, f"{kind}_rss_max")
-    if peak_mb is None:
+def _peak_memory(label: str, peak: Figure, rows: Sequence[ProcessRow], *, simulated: bool = False) -> Iterator[Entry]:
+    """Yield the memory of the largest of the managers or the workers, if any was sampled."""
+    if peak.value is None:
         return
-    rows = rows_at(resources, f"{kind}s")
-    label = kind.capitalize()
     if len(rows) > 1:
         label += f" (largest of {len(rows)})"
-    text = f"{peak_mb:.0f}MB"
+    text = f"{peak.value:.0f}MB"
     if simulated:
         text += " (simulator)"
-    largest = max(rows, key=lambda row: value_at(row, "rss_peak") or 0.0, default={})
+    largest = max(rows, key=lambda row: row.rss_peak.value or 0.0, default=ProcessRow())
     yield main_fact(label, text, _usage_text(largest))
 
 
@@ -421,42 +391,41 @@ def _memory_note(objective: Judgement, level: str) -> Note:
 
 def _disks(document: Results) -> Iterator[Entry]:
     """Yield each manager's disk metrics, Raft commit times, and round-trip times to the other managers."""
-    managers = rows_at(document["measurements"], "resources.managers")
-    rows = [row for row in managers if row.get("disk") or row.get("round_trips")]
+    rows = [row for row in document["measurements"].resources.managers if row.disk or row.round_trips]
     if rows:
         yield "Disk and Network"
     for row in rows:
         figures = (
-            ("sync", value_at(row, "disk.sync_p50"), "ms"),
+            ("sync", row.disk.sync_p50.value, "ms"),
             ("Raft commit", raft_times.histogram_mean_ms(row, raft_times.COMMIT), "ms"),
-            *((f"round trip to {peer}", value_at(ms), "ms") for peer, ms in tree_at(row, "round_trips").items()),
-            ("written", value_at(row, "disk.written"), "MB"),
-            ("database", value_at(row, "disk.database"), "MB"),
-            ("Raft log", value_at(row, "disk.raft_log"), "MB"),
-            ("free", value_at(row, "disk.free"), "MB"),
+            *((f"round trip to {peer}", ms, "ms") for peer, ms in row.round_trips.items()),
+            ("written", row.disk.written.value, "MB"),
+            ("database", row.disk.database.value, "MB"),
+            ("Raft log", row.disk.raft_log.value, "MB"),
+            ("free", row.disk.free.value, "MB"),
         )
         texts = (f"{name} {number(value)}{unit}" for name, value, unit in figures if value is not None)
-        yield fact(text_at(row, "name"), ", ".join(texts))
+        yield fact(row.name, ", ".join(texts))
 
 
 def _rpcs(document: Results) -> Iterator[Entry]:
     """Yield a table of all RPCs that the load generator and the hollow workers made."""
-    rows = rows_at(document["measurements"], "rpcs.rows")
+    rows = document["measurements"].rpcs.rows
     if not rows:
         return
     yield "All Calls"
     cells: list[tuple[str, ...]] = []
-    for caller, caller_rows in itertools.groupby(rows, key=lambda row: text_at(row, "caller")):
+    for caller, caller_rows in itertools.groupby(rows, key=lambda row: row.caller):
         cells.append((f"from the {caller}",))
         for row in caller_rows:
-            times = (f"{time}ms" if (time := read(row, name)) else "–" for name in ("p50", "p99", "max"))
-            cells.append((text_at(row, "method"), str(row["calls"]), str(row["failed"]), *times))
+            times = ("–" if time is None else f"{number(time)}ms" for time in (row.p50, row.p99, row.max))
+            cells.append((row.method, str(row.calls), str(row.failed), *times))
     yield Table(("RPC", "Calls", "Failed", "p50", "p99", "max"), tuple(cells), (22, 8, 7, 9, 9, 9))
 
 
 def _profiles(document: Results) -> Iterator[Entry]:
     """Yield each process's resource use according to its profiles, and where the flame graphs are."""
-    profiles = load(Profiles, tree_at(document["measurements"], "profiles"))
+    profiles = document["measurements"].profiles
     if not profiles.captures:
         return
     yield "Profiles"
@@ -467,19 +436,18 @@ def _profiles(document: Results) -> Iterator[Entry]:
         yield main_fact("Flame Graphs", pages_text(pages, "profiles/"))
 
 
-def _usage_text(row: Measurements) -> str:
+def _usage_text(row: ProcessRow) -> str:
     """Format a process's final memory and CPU use, such as ``; 58MB at the end, CPU 4.4%, peak 21% of a core``."""
-    final_mb, mean, peak = (value_at(row, path) for path in ("rss", "cpu_share", "cpu_share_peak"))
+    final_mb, mean, peak = row.rss.value, row.cpu_share.value, row.cpu_share_peak.value
     parts = [f"{final_mb:.0f}MB at the end"] if final_mb is not None else []
     if mean is not None:
         parts.append(f"CPU {number(mean)}%" + (f", peak {number(peak)}%" if peak is not None else "") + " of a core")
-        parts[-1] += _peak_time_text(row, "cpu_share")
-    if peak_time := _peak_time_text(row, "goroutines"):
-        parts.append(f"peak of {row['goroutines_peak']} goroutines{peak_time}")
+        parts[-1] += _peak_time_text(row.peaks.get("cpu_share"))
+    if peak_time := _peak_time_text(row.peaks.get("goroutines")):
+        parts.append(f"peak of {row.goroutines_peak} goroutines{peak_time}")
     return f"; {', '.join(parts)}" if parts else ""
 
 
-def _peak_time_text(row: Measurements, name: str) -> str:
+def _peak_time_text(peak: PeakPhase | None) -> str:
     """Describe when a peak occurred, such as `` (12s into latency)``. Empty if it was before the load began."""
-    peak = tree_at(row, f"peaks.{name}")
-    return f" ({peak['after']:.0f}s into {peak['phase']})" if peak else ""
+    return f" ({peak.after:.0f}s into {peak.phase})" if peak else ""

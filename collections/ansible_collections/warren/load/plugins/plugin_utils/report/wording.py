@@ -7,16 +7,16 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 
 from ...module_utils.api.known_defects import IMITATED_WORKER, hollow_repairs
 from ...module_utils.judge import causes
 from ...module_utils.judge.conclusion import reservation
 from ...module_utils.judge.model import Judgement
-from ...module_utils.records.measurement import count_at, lookup, text_at, texts_at, tree_at
+from ...module_utils.records.measurement import read
 from ...module_utils.text.units import all_of, dimension, number, pluralize, quantity, truncate_list
 from ..phases import standalone_phase
-from ..results.model import Environment, Results, RunHost
+from ..results.model import Environment, Results, RunHost, RunInfo, TestedProgram, names_in_setting
 
 MARK_SENTENCES = {
     "simulator": "The managers are simulated: latency and memory are not those of Warren.",
@@ -109,34 +109,32 @@ def verdict_with_basis(entry: Judgement) -> str:
 
 def audit_text(document: Results) -> str:
     """Describe in one line whether the load generator performed well enough for its measurements to be valid."""
-    audit = (document.get("audit") or {}).get("generator")
+    audit = document["audit"].generator
     if standalone_phase(document):
         return "audited at each size; the result of the search says if the generator was the limit"
-    if not isinstance(audit, dict):
-        if lookup(document, "measurements.latency.turns"):
+    if not audit:
+        if document["measurements"].latency.turns:
             return "not audited, as both clusters of the round had the same generator"
-        killed = lookup(document, "run.incomplete")
+        killed = document["run"].get("incomplete")
         return f"not audited, as {'the run was killed' if killed else 'no call was measured'}"
     figures = [
-        ("send lag p99 {} ms", "send_lag_p99_ms"),
-        ("waited {} ms/s for a CPU", "run_delay_ms_per_s"),
-        ("pressure {} %", "cpu_pressure_percent"),
-        ("longest stall {} ms", "loop_stall_max_ms"),
+        ("send lag p99 {} ms", audit.send_lag_p99_ms),
+        ("waited {} ms/s for a CPU", audit.run_delay_ms_per_s),
+        ("pressure {} %", audit.cpu_pressure_percent),
+        ("longest stall {} ms", audit.loop_stall_max_ms),
     ]
-    parts = [text.format(number(audit[key])) for text, key in figures if isinstance(audit.get(key), (int, float))]
-    shortfall = ["sent less than planned"] if audit.get("offered") is False else []
-    fitness = "fit to measure" if audit.get("valid", True) else "not fit to measure"
+    parts = [text.format(number(value)) for text, value in figures if value is not None]
+    shortfall = ["sent less than planned"] if audit.offered is False else []
+    fitness = "not fit to measure" if audit.valid is False else "fit to measure"
     return "; ".join([", ".join([fitness, *shortfall]), *([", ".join(parts)] if parts else [])])
 
 
 def calibration_text(document: Results) -> str:
     """Describe the baseline latency and stalls of the generator's host in one line. Empty if not measured."""
-    calibration = lookup(document, "measurements.latency.calibration")
-    if not isinstance(calibration, dict):
-        return ""
-    times = [(name, calibration["response_time"][name]["value"]) for name in ("p50", "p99")]
+    calibration = document["measurements"].latency.calibration
+    times = [("p50", calibration.response_time.p50.value), ("p99", calibration.response_time.p99.value)]
     parts = [f"{name} {number(value)} ms" for name, value in times if value is not None]
-    share, longest = (number(calibration[name]["value"]) for name in ("stalled", "stall_max"))
+    share, longest = read(calibration.stalled), read(calibration.stall_max)
     stalls = f"the host stalled for {share} % of the time (longest stall {longest} ms)"
     return "; ".join([", ".join(parts), stalls]) if parts else ""
 
@@ -165,9 +163,9 @@ def mark_sentence(mark: str, document: Results, *, advise: bool = True) -> str:
     """Return the sentence that explains one of a run's marks."""
     if mark != "hollow":
         return MARK_SENTENCES.get(mark, mark)
-    ready, hollow = (document["environment"].get(name) for name in ("workers_ready", "hollow_workers"))
+    ready, hollow = document["environment"].get("workers_ready", 0), document["environment"].get("hollow_workers", 0)
     imitate = f"imitate {_imitated_worker(document)}"
-    if isinstance(ready, int) and isinstance(hollow, int) and 0 < hollow < ready:
+    if 0 < hollow < ready:
         return f"Hollow workers ({hollow} of {ready}) run no containers, and {imitate}."
     if not advise:  # a problem already names the imitated worker and gives the advice
         return "The workers are hollow (simulated): they run no containers."
@@ -178,18 +176,18 @@ def mark_sentence(mark: str, document: Results, *, advise: bool = True) -> str:
 
 def _imitated_worker(document: Results) -> str:
     """Name the worker that the hollow ones imitate, by their own statistics or else by the run's settings."""
-    stats, settings = tree_at(document, "measurements.hollow"), tree_at(document, "run.settings")
-    requested = hollow_repairs(texts_at(settings, "repairs"), texts_at(settings, "fixed"))
-    repairs = texts_at(stats, "repairs") if "repairs" in stats else requested
+    stats, run = document["measurements"].hollow, document["run"]
+    requested = hollow_repairs(names_in_setting(run, "repairs"), names_in_setting(run, "fixed"))
+    repairs = stats.repairs if "repairs" in stats else requested
     repairs_text = f" with a worker-side fix for {all_of(repairs)}" if repairs else ""
-    only_changes = stats.get("mode", settings.get("heartbeats")) == "changes"
+    only_changes = (stats.mode or run.get("settings", {}).get("heartbeats")) == "changes"
     return IMITATED_WORKER + repairs_text + (", but report only changes" if only_changes else "")
 
 
-def _starts_real_managers(run: Mapping[str, object]) -> bool:
-    settings = tree_at(run, "settings")
+def _starts_real_managers(run: RunInfo) -> bool:
+    settings = run.get("settings", {})
     starts_managers = "endpoint" not in settings and ("binary" in settings or run.get("cluster") == "sandbox")
-    return starts_managers and "simulator" not in texts_at(run, "marks")
+    return starts_managers and "simulator" not in run["marks"]
 
 
 def objective_caveats(entry: Judgement) -> list[str]:
@@ -200,15 +198,15 @@ def objective_caveats(entry: Judgement) -> list[str]:
 def verdict_parts(document: Results) -> tuple[str, str]:
     """Return the headline, such as ``✓ PASS``, and the reason for the verdict."""
     verdict = document["judgement"]["verdict"]
-    headline = f"{SIGNS.get(verdict, '–')} {verdict.upper()}{reservation(verdict, document.get('audit'))}"
+    headline = f"{SIGNS.get(verdict, '–')} {verdict.upper()}{reservation(verdict, document['audit'])}"
     return headline, document["judgement"]["reason"]
 
 
 def program_text(environment: Environment) -> str:
     """Describe the tested program, such as ``warren v1.6.0, sha256 9f86d081884c``."""
     program = environment.get("program")
-    if not isinstance(program, dict):
-        return str(program or "unknown")
+    if program is None:
+        return "unknown"
     name = str(program.get("name") or "unknown")
     parts = ["the simulator of warren.load" if program.get("simulator") else name]
     if program.get("version"):
@@ -220,16 +218,16 @@ def program_text(environment: Environment) -> str:
     return ", ".join(parts)
 
 
-def build_text(program: Mapping[str, object]) -> str:
+def build_text(program: TestedProgram) -> str:
     """Name the tested build, such as ``warren dev, sha256 9f86d081884c``, and say where it could not be checked."""
-    digests = list(texts_at(program, "builds") or filter(None, [text_at(program, "sha256")]))
+    digests = program.get("builds") or list(filter(None, [program.get("sha256")]))
     if not digests:
         return "not checked, because Warren was not running or could not be inspected"
-    name = " ".join(filter(None, (text_at(program, "name"), text_at(program, "version"))))
+    name = " ".join(filter(None, (program.get("name"), program.get("version"))))
     text = f"{name}, sha256 {truncate_list([digest[:_HASH_DIGITS] for digest in digests], 3)}"
-    if lookup(program, "replaced"):
+    if program.get("replaced"):
         text += ", started before its file was replaced"
-    if unchecked := count_at(program, "unchecked_nodes"):
+    if unchecked := program.get("unchecked_nodes"):
         text += f"; not checked on {pluralize(unchecked, 'node')}"
     return text
 
@@ -238,11 +236,9 @@ def environment_facts(document: Results) -> list[tuple[str, str]]:
     """Return (name, text) pairs that describe the program, the cluster, the hosts and the controller."""
     environment = document["environment"]
     facts = [("Program", program_text(environment))]
-    managers = environment.get("managers")
-    if isinstance(managers, list) and managers:
-        names = [str(row.get("name")) if isinstance(row, dict) else str(row) for row in managers]
+    if names := [str(row.get("name")) for row in environment.get("managers", [])]:
         facts.append(("Managers", f"{len(names)} ({truncate_list(names, 4)})"))
-    if isinstance(ready := environment.get("workers_ready"), int):
+    if (ready := environment.get("workers_ready")) is not None:
         hollow = environment.get("hollow_workers") or 0
         facts.append(("Workers", f"{ready} ready" + (f", {hollow} hollow" if hollow else "")))
     groups = _hosts_by_description(environment)
@@ -255,11 +251,9 @@ def environment_facts(document: Results) -> list[tuple[str, str]]:
     if generator := environment.get("generator"):
         generators = environment.get("generators") or [generator]
         facts.append(("Load sent from", ", ".join(map(str, generators))))
-    controller = environment.get("controller")
-    versions = [("warren.load", "collection"), ("ansible-core", "ansible_core"), ("Python", "python")]
-    parts = [f"{name} {version}" for name, key in versions if (version := lookup(controller, key))]
-    if parts:
-        facts.append(("Controller", ", ".join(parts)))
+    if controller := environment.get("controller"):
+        versions = f"warren.load {controller['collection']}, ansible-core {controller['ansible_core']}"
+        facts.append(("Controller", f"{versions}, Python {controller['python']}"))
     return facts
 
 

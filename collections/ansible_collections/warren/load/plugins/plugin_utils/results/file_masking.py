@@ -9,7 +9,6 @@ import gzip
 import json
 import re
 
-from ...module_utils.records.measurement import list_at
 from ...module_utils.text import untrusted
 from ...module_utils.text.csv_cells import format_cell, parse_cell
 from ...module_utils.text.masking import Secrets, is_secret
@@ -82,7 +81,9 @@ def _mask_document(text: str, secrets: Secrets) -> str:
         return secrets.out_of(text)  # a line that was being written when its process was killed
     copy = plain(document, secrets=secrets)
     # Up to release 0.10, the journal has the words of a command.
-    for kind in list_at(copy, "options.kinds"):
-        if isinstance(kind, dict) and isinstance(kind.get("command"), list):
-            kind["command"] = [REMOVED] * len(kind["command"])
+    match copy:
+        case {"options": {"kinds": list(kinds)}}:
+            for kind in kinds:
+                if isinstance(kind, dict) and isinstance(kind.get("command"), list):
+                    kind["command"] = [REMOVED] * len(kind["command"])
     return text if copy == document else json.dumps(copy, indent=1 if "\n" in text else None)

@@ -12,6 +12,7 @@ import typing as t
 
 from ...module_utils.api.known_defects import DefectState
 from ...module_utils.judge.model import Conclusion, Judgement
+from ...module_utils.records.audit import RunAudit
 from ...module_utils.records.figures import Figure, Megabytes
 from ...module_utils.records.measurements import tree
 from ...module_utils.records.measurements.services import CleanupResult
@@ -98,7 +99,7 @@ class RunDescription(t.TypedDict, total=False):
     image: str
     dialect: str
     fail_at: str
-    seed: int | None
+    seed: int | str | None
     keep: bool
     fixed: t.Annotated[list[str], Doc("The known defects that fail the run if it sees them.")]
     profiling: t.Annotated[bool, Doc("Whether profiling was enabled. Profiling can slow down the measured processes.")]
@@ -369,7 +370,7 @@ class Results(t.TypedDict):
             "distribution."
         ),
     ]
-    audit: Audit
+    audit: RunAudit
     cleanup: t.Annotated[
         CleanupResult | None,
         Doc("A copy of measurements.cleanup, which shows whether the cluster is clean for the next run."),
@@ -411,3 +412,14 @@ class Outcome(t.TypedDict):
     audit: Audit
     phases: list[PhaseRow]
     problems: list[str]
+
+
+def program_of(document: Results) -> TestedProgram:
+    """Return the tested program, which is empty if the run did not get to know it."""
+    return document["environment"].get("program") or {}
+
+
+def names_in_setting(run: RunInfo, setting: str) -> list[str]:
+    """Return the value of a setting that lists names, or [] if it has its default."""
+    names = run.get("settings", {}).get(setting)
+    return list(map(str, names)) if isinstance(names, list) else []

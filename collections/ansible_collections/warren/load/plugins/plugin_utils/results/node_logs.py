@@ -7,14 +7,15 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from ...module_utils.records.measurement import counts_at, rows_at, text_at, texts_at, tree_at
+from .history_entries import CountEntry, FaultEntry, MoveEntry, RecordEntry
+from .model import Results
 
 FOLDER = "logs"
 
 
-def kept(document: object) -> list[str]:
+def kept(document: Results) -> list[str]:
     """Return the paths of a run's kept logs, relative to its folder."""
-    return [path for path in texts_at(document, "files") if path.startswith(f"{FOLDER}/")]
+    return [path for path in document["files"] if path.startswith(f"{FOLDER}/")]
 
 
 def kept_copy(kept_logs: Collection[str], node: str) -> str:
@@ -28,20 +29,23 @@ def place(kept_logs: Collection[str], node: str, path: str, host: str) -> str:
     return kept_copy(kept_logs, node) or (f"{path} on {host or node}" if path else "")
 
 
-def named_nodes(document: object) -> Iterator[str]:
+def named_nodes(document: Results) -> Iterator[str]:
     """Yield the nodes that the problems of a run name, the most telling first. A name may repeat."""
-    measurements = tree_at(document, "measurements")
-    yield from (text_at(crash, "node") for crash in rows_at(measurements, "start_crashes"))
-    yield from texts_at(measurements, "resources.crashed_nodes")
-    yield from (text_at(row, "name") for row in rows_at(measurements, "resources.others") if row.get("ended"))
-    yield from texts_at(measurements, "workers.lost_names")
-    yield from (text_at(fault, "target") for fault in rows_at(measurements, "faults.faults"))
-    for history in tree_at(document, "histories").values():
-        yield text_at(history, "subject")
-        yield from (text_at(row, "worker") for row in rows_at(history, "said"))
-        for entry in rows_at(history, "entries"):
-            yield from (text_at(row, "node") for row in (entry, *rows_at(entry, "records")))
-    for reason in rows_at(measurements, "failed_starts.reasons"):
-        yield from texts_at(reason, "processes")
-    yield from (text_at(log, "name") for log in rows_at(measurements, "failed_starts.logs"))
-    yield from counts_at(measurements, "retired.nodes")
+    measurements = document["measurements"]
+    yield from (crash.node for crash in measurements.start_crashes)
+    yield from measurements.resources.crashed_nodes
+    yield from (row.name for row in measurements.resources.others if row.ended)
+    yield from measurements.workers.lost_names
+    yield from (fault.target for fault in measurements.faults.faults)
+    for history in document.get("histories", {}).values():
+        yield history["subject"]
+        yield from (error.worker for error in history["said"] if error.worker)
+        for entry in history["entries"]:
+            if isinstance(entry, CountEntry):
+                yield from (group.node for group in entry.records)
+            elif isinstance(entry, (RecordEntry, FaultEntry, MoveEntry)) and entry.node:
+                yield entry.node
+    for reason in measurements.failed_starts.reasons:
+        yield from reason.processes
+    yield from (log.name for log in measurements.failed_starts.logs)
+    yield from measurements.retired.nodes

@@ -16,13 +16,14 @@ import zlib
 from dataclasses import dataclass
 
 from ....module_utils.generator.engine.recording import WRONG_REPLY_PREFIX
-from ....module_utils.records.measurement import lookup, require, rows_at, tree_at, value_at
+from ....module_utils.records.measurements.calls import LatencyResult, ThroughputResult
 from ....module_utils.records.measurements.profiles import Capture
+from ....module_utils.records.measurements.tree import Measurements
 from ...profiles.analysis import OBSERVER_FUNCTIONS
 from ...profiles.earlier_captures import FILE
 from ...profiles.pprof import reading, views
 from ...results.loader import load
-from ...results.model import Measurements, Results
+from ...results.model import Results, program_of
 from ...results.results_error import ResultsError
 
 if t.TYPE_CHECKING:
@@ -38,7 +39,6 @@ MIN_OVERLAP_SECONDS = 10.0  # a CPU profile must overlap the latency step this l
 
 Stack = tuple["Frame", ...]  # the outermost call first
 
-_TIMED_STEPS = ("latency", "throughput")
 _MONITORING = re.compile(OBSERVER_FUNCTIONS)
 _DAMAGE = (ValueError, LookupError, TypeError, AttributeError, ArithmeticError)
 
@@ -80,12 +80,12 @@ def read_usage(folder: Path, *, heap: bool = False) -> tuple[dict[tuple[str, str
     """
     try:
         document = load(folder / "results.json", masked=False)
-        if lookup(document, "environment.program.simulator"):
+        if program_of(document).get("simulator"):
             return {}, ["the simulator has no profiles"]
         rows_by_kind: dict[str, dict[str, list[Capture]]] = {}
-        for row in t.cast("list[Capture]", rows_at(document, "measurements.profiles.captures")):
-            if row["kind"] in PROCESSES:
-                rows_by_kind.setdefault(PROCESSES[row["kind"]], {}).setdefault(str(row["process"]), []).append(row)
+        for row in document["measurements"].profiles.captures:
+            if row.kind in PROCESSES:
+                rows_by_kind.setdefault(PROCESSES[row.kind], {}).setdefault(row.process, []).append(row)
     except (ResultsError, *_DAMAGE):
         return {}, ["results.json is missing or damaged"]
     if not rows_by_kind:
@@ -100,7 +100,7 @@ def read_usage(folder: Path, *, heap: bool = False) -> tuple[dict[tuple[str, str
     usages, problems = {}, []
     for processes, by_name in rows_by_kind.items():
         for kind, reader in readers:
-            has_cpu_profile = any(row["profile"] == "cpu" for process_rows in by_name.values() for row in process_rows)
+            has_cpu_profile = any(row.profile == "cpu" for process_rows in by_name.values() for row in process_rows)
             if (kind, processes) == (CPU, "workers") and not has_cpu_profile:
                 continue  # expected in large clusters and in release 0.2
             try:
@@ -121,7 +121,7 @@ class _UnusableError(Exception):
 def _cpu(folder: Path, rows: Sequence[Capture]) -> _ProcessUsage:
     row = _row(rows, "load", "cpu")
     stacks, period = _stacks(folder, row, "cpu")
-    return _ProcessUsage(stacks, period, float(row["began"]), float(row["began"]) + float(row["seconds"]))
+    return _ProcessUsage(stacks, period, float(row.began), float(row.began) + float(row.seconds))
 
 
 def _heap(folder: Path, rows: Sequence[Capture]) -> _ProcessUsage:
@@ -146,16 +146,16 @@ def _allocations(folder: Path, rows: Sequence[Capture]) -> _ProcessUsage:
 
 def _row(rows: Sequence[Capture], moment: str, profile: str) -> Capture:
     for row in rows:
-        if (row["moment"], row["profile"]) == (moment, profile) and FILE.fullmatch(row["file"]):
+        if (row.moment, row.profile) == (moment, profile) and FILE.fullmatch(row.file):
             return row
     raise _UnusableError(f"{rows[0]['process']} has no {moment} {profile} profile")
 
 
 def _stacks(folder: Path, row: Capture, sample_type: str) -> tuple[dict[Stack, float], float]:
     try:
-        return read_stacks(folder / row["file"], sample_type)
+        return read_stacks(folder / row.file, sample_type)
     except ValueError as error:
-        raise _UnusableError(f"profiles/{row['file']} is missing or damaged") from error
+        raise _UnusableError(f"profiles/{row.file} is missing or damaged") from error
 
 
 def read_stacks(path: Path, sample_type: str) -> tuple[dict[Stack, float], float]:
@@ -185,7 +185,8 @@ def _combine(captures: Sequence[_ProcessUsage], times: Mapping[str, list[float]]
     for capture in captures:
         for stack, value in capture.stacks.items():
             stacks[stack] += value
-    step_began, step_ended = (value_at(document, f"measurements.latency.{end}") for end in ("started", "ended"))
+    latency, throughput = document["measurements"].latency, document["measurements"].throughput
+    step_began, step_ended = latency.started, latency.ended
     return ProfileUsage(
         stacks=dict(stacks),
         period=max(capture.period for capture in captures),
@@ -195,7 +196,7 @@ def _combine(captures: Sequence[_ProcessUsage], times: Mapping[str, list[float]]
         misses_latency=step_began is not None
         and step_ended is not None
         and min(ended, step_ended) - max(began, step_began) < min(MIN_OVERLAP_SECONDS, (step_ended - step_began) / 2),
-        timed=frozenset(method for step in _TIMED_STEPS for method in tree_at(document, f"measurements.{step}.mix")),
+        timed=frozenset((*latency.mix, *throughput.mix)),
     )
 
 
@@ -208,7 +209,7 @@ def answered_calls(folder: Path, measurements: Measurements) -> dict[str, list[f
                 times.setdefault(method, []).append(time)
         except (OSError, EOFError, zlib.error, csv.Error, ValueError, TypeError) as error:
             raise ValueError(f"samples/{path.name} is damaged") from error
-    for step in measurements.values():
+    for step in (measurements.latency, measurements.throughput):
         for method, time in _warm_up_calls(step):
             times.setdefault(method, []).append(time)
     return times
@@ -227,18 +228,17 @@ def _sampled_calls(path: Path) -> Iterator[tuple[str, float]]:
                     yield method, float(row["origin_unix_s"]) + float(row["done_s"])
 
 
-def _warm_up_calls(step: object) -> Iterator[tuple[str, float]]:
+def _warm_up_calls(step: LatencyResult | ThroughputResult) -> Iterator[tuple[str, float]]:
     """Yield (method, estimated Unix time) for each warm-up call of a step.
 
     Warm-up calls are not sampled. They are assumed to be evenly spaced just before the step, with the same mix of
     methods.
     """
-    try:
-        calls, seconds = min(int(require(step, "warm_up.calls")), _MOST_WARM_UP_CALLS), require(step, "warm_up.seconds")
-        started = require(step, "started")
-        mix = {name: require(weight) for name, weight in tree_at(step, "mix").items()}
-        counts = {method: round(calls * weight / sum(mix.values())) for method, weight in mix.items()}
-    except (ValueError, ArithmeticError):
+    calls, seconds, started = step.warm_up.calls, step.warm_up.seconds, step.started
+    total_weight = sum(step.mix.values())
+    if calls is None or seconds is None or started is None or not total_weight:
         return
+    calls = min(calls, _MOST_WARM_UP_CALLS)
+    counts = {method: round(calls * weight / total_weight) for method, weight in step.mix.items()}
     for method, count in counts.items():
         yield from ((method, started - seconds * (index + 1) / count) for index in range(count))

@@ -8,7 +8,7 @@ from __future__ import annotations
 import collections
 import typing as t
 
-from ....module_utils.records.measurement import tree_at, value_at
+from ....module_utils.records.measurements.services import CreateResult
 from ....module_utils.text.units import pluralize, truncate_list
 from ...ansible_glue import shell
 from ...display.wording import display_path
@@ -69,7 +69,7 @@ def endings(runs: RunSet, side: str = "", size: str = "") -> list[Block]:
 
 def _crash(document: Results) -> crashes.ComparedCrash | None:
     unstable = any(entry.id == _STABILITY for entry in failed_objectives(RunSet([document])))
-    if tree_at(document, "audit.test_bed") and not unstable:
+    if document["audit"].test_bed and not unstable:
         return None
     crash = next(crashes.of_run(document), None)
     if not crash and unstable:
@@ -106,9 +106,9 @@ def _ending_block(group: Sequence[_Ending], runs: RunSet, side: str, size: str, 
             evidence = [error] if error and crash.title else list(filter(None, (*crash.stack, *crash.lines, error)))
     else:
         title = at_size(size, f"{run_share} ended with an error: {error}")
-        created, planned = (value_at(document, f"measurements.create.{key}") for key in ("created", "services"))
-        if created is not None and planned and created < planned:
-            evidence.append(f"By then, {created:.0f} of {planned:.0f} services had been created.")
+        create = document["measurements"].create if document else CreateResult()
+        if create.created is not None and create.services and create.created < create.services:
+            evidence.append(f"By then, {create.created:.0f} of {create.services:.0f} services had been created.")
         error_texts = (shell.split_error(ending.error)[0] for ending in group)
         evidence += [sentence(f"Another run ended with: {text}") for text in error_texts if text != error][:1]
     return Block(

@@ -11,7 +11,6 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 from ....module_utils.judge.model import RunVerdict
-from ....module_utils.records.measurement import text_at
 from ....module_utils.text.units import pluralize, truncate_list
 from ...display.blocks import Fact, Note, Section
 from ...display.columns import WIDTH, Line, clean, with_command
@@ -24,7 +23,7 @@ from ...report.model import ComparisonVerdict, JUnitCase, Problem, Report
 from ...report.problem_text import MAX_EVIDENCE
 from ...report.screen import COLUMNS, verbose
 from ...report.wording import MARK_SENTENCES, SIGNS, mark_sentence, program_text
-from ...results.model import Results
+from ...results.model import Results, program_of
 from ...results.plain_data import encode
 from ...results.run_folders import prepare, write
 from .. import crashes
@@ -139,7 +138,7 @@ def summary(report: SetReport, path: str, columns: int = WIDTH) -> list[Line]:
     story = report.story
     caveats = [f"{named([problem])} That does not count towards the verdict." for problem in story.tolerated]
     caveats += [*story.caveats, *_mark_sentences(report.documents, ("simulator", "hollow"))]
-    digests = {text_at(document, "environment.program.sha256") for document in report.documents}
+    digests = {program_of(document).get("sha256") for document in report.documents}
     if sum(bool(runs.documents) for runs in report.sides.values()) > 1 and len(digests) == 1 and all(digests):
         caveats.insert(0, "Base and new are the same program.")
     facts = _runs_section(report.sides, verdicts=False).facts

@@ -16,7 +16,8 @@ from ....module_utils.api.known_defects import DEFECTS, NOT_TESTED
 from ....module_utils.judge.conclusion import VERDICTS
 from ....module_utils.judge.model import Judgement
 from ....module_utils.judge.validity import audit_reasons
-from ....module_utils.records.measurement import Value, lookup, read, value_at, value_of
+from ....module_utils.records.figures import Figure
+from ....module_utils.records.measurement import Value, lookup, read, value_of
 from ....module_utils.text.units import convert, number, quantity
 from ...display.blocks import Fact, Note, Section, Table
 from ...display.columns import clean
@@ -150,7 +151,7 @@ def _figures(base: Results, new: Results) -> Iterator[ComparisonRow]:
     for label, path in _FIGURES:
         entries = [lookup(document["measurements"], path) for document in (base, new)]
         # If a run had too few samples to estimate the percentile, compare the maximums instead.
-        if any(value_at(entry, "max") is not None for entry in entries):
+        if any(isinstance(entry, Figure) and entry.max is not None for entry in entries):
             label, path = f"{label.rpartition(' ')[0]} max", f"{path.rpartition('.')[0]}.max"
             entries = [lookup(document["measurements"], path) for document in (base, new)]
         old, now = (value_of(entry) for entry in entries)
@@ -200,20 +201,19 @@ def _program_message(base: Results, new: Results) -> str:
 
 def _audits(base: Results, new: Results) -> Iterator[str]:
     for name, document in (("base", base), ("new run", new)):
-        if audit_reasons(document.get("audit")):
+        if audit_reasons(document["audit"]):
             yield f"The generator of the {name} could not keep up, so its latencies are unreliable."
 
 
 def _remarks(base: Results, new: Results) -> Iterator[str]:
     """Yield caveats for comparing two throughput tests: different call rates, or a bottleneck outside the server."""
     runs = [("base", base["measurements"]), ("new run", new["measurements"])]
-    rates = [value_of(lookup(measurements, "throughput.planned.rate_planned")) for _name, measurements in runs]
+    rates = [measurements.throughput.planned.rate_planned for _name, measurements in runs]
     if rates[0] and rates[1]:
         yield (
             f"Latency was measured at {number(rates[0])} calls a second in the base run, and at {number(rates[1])} in "
             "the new run. Each run used half of its own highest rate."
         )
     for name, measurements in runs:
-        if lookup(measurements, "throughput.limit.of") not in (None, "server"):
-            reason = lookup(measurements, "throughput.limit.because")
-            yield f"The highest call rate of the {name} may not be the server's limit: {clean(reason)}."
+        if (limit := measurements.throughput.limit).of not in ("", "server"):
+            yield f"The highest call rate of the {name} may not be the server's limit: {clean(limit.because)}."

@@ -10,7 +10,6 @@ import dataclasses
 import math
 import typing as t
 
-from ....module_utils.records.measurement import tree_at
 from ....module_utils.text.units import number, pluralize, truncate_list
 from ...display.blocks import Note, Section, Table
 from ...report.command import qualify_command
@@ -181,10 +180,10 @@ def _differences(documents: Sequence[Results], sides: Mapping[str, RunSet]) -> l
 def _caveats(base: RunSet, new: RunSet, *, ran_together: bool) -> list[str]:
     """Return a sentence for each circumstance that weakens the comparison."""
     documents = [*base.documents, *new.documents]
-    searches = [tree_at(document["measurements"], "capacity") for document in documents]
+    searches = [document["measurements"].capacity for document in documents]
     caveats = [] if ran_together or _overlap_in_time(base, new) else [APART]
     caveats += hollow_worker_notes(documents)
-    if any(search.get("holds") and not search.get("fails_at") for search in searches):
+    if any(search.holds and not search.fails_at for search in searches):
         caveats.append(AT_LEAST)
     return caveats
 

@@ -46,7 +46,7 @@ def _cell(cell: object) -> str:
 def title_with_caveats(run: ChartedRun, title: str, *marks: str) -> str:
     """Append caveats such as "(simulated)" to a chart's title: those in ``marks`` that apply to the run."""
     labels = {"simulator": "simulated", "hollow": "hollow workers"}
-    caveats = [labels[mark] for mark in marks if mark in (run.get("run.marks") or [])]
+    caveats = [labels[mark] for mark in marks if mark in run.document["run"]["marks"]]
     return f"{title} ({', '.join(caveats)})" if caveats else title
 
 

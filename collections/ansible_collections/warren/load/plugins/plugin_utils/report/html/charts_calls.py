@@ -68,8 +68,8 @@ def _limits(run: ChartedRun) -> list[tuple[str, float]]:
     """Return the run's API latency limits as (statistic, milliseconds)."""
     return [
         (entry["id"].removeprefix("api-latency-"), float(entry["limit"]))
-        for entry in run.get("judgement.objectives") or []
-        if entry["id"] in ("api-latency-p50", "api-latency-p99") and entry.get("limit") and entry.get("unit") == "ms"
+        for entry in run.document["judgement"]["objectives"]
+        if entry["id"] in ("api-latency-p50", "api-latency-p99") and entry["limit"] and entry["unit"] == "ms"
     ]
 
 

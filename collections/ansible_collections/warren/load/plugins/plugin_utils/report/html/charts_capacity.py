@@ -17,6 +17,7 @@ from . import charts_base as base
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
+    from ....module_utils.records.measurements.capacity import SizeRow
     from ....module_utils.stats.growth import GrowthCurve
     from .series import ChartedRun, Row
 
@@ -31,14 +32,14 @@ POINTS_PER_CURVE = 40  # points per fitted curve
 
 
 def against_size(run: ChartedRun) -> Iterator[Chart]:
-    search = run.get("measurements.capacity")
+    search = run.measurements.capacity
     if not search:
         return
-    size_label, curves = DIMENSIONS[search["dimension"]], fit_growth_curves(search["sizes"])
-    rows = sorted((row for row in search["sizes"] if not row["recovery"]), key=lambda row: row["size"])
+    size_label, curves = DIMENSIONS[search.dimension], fit_growth_curves(search.sizes)
+    rows = sorted((row for row in search.sizes if not row.recovery), key=lambda row: row.size)
     for title, unit, figures in CHARTS:
         name, *_others = figures
-        if not (measured_rows := [row for row in rows if row[name] is not None]):
+        if not (measured_rows := [row for row in rows if row.get(name) is not None]):
             continue
         data = [
             _points(label, measured_rows, figure, color)
@@ -46,21 +47,21 @@ def against_size(run: ChartedRun) -> Iterator[Chart]:
         ]
         summary = "Too few sizes held for a fit."
         if name in curves:
-            held_sizes = [row["size"] for row in measured_rows if not row["failures"]]
+            held_sizes = [row.size for row in measured_rows if not row.failures]
             data += _fitted_curve_traces(
-                curves[name], min(held_sizes), max(held_sizes), search["predict"] if name in PREDICTED else None
+                curves[name], min(held_sizes), max(held_sizes), search.predict if name in PREDICTED else None
             )
-            growth = search["growth"][name]
-            superlinear_text = f"Grows faster than linearly, as {exponent_text(growth['exponent'])}."
-            summary = superlinear_text if growth["superlinear"] else "The data does not show faster than linear growth."
+            growth = search.growth[name]
+            superlinear_text = f"Grows faster than linearly, as {exponent_text(growth.exponent)}."
+            summary = superlinear_text if growth.superlinear else "The data does not show faster than linear growth."
         layout = {
             "height": 290,
             "showlegend": True,
             "xaxis": base.axis(size_label, rangemode="tozero"),
             "yaxis": base.axis(unit, **({"type": "log"} if len(figures) > 1 else {"rangemode": "tozero"})),
-            "shapes": [_failed_size_line(failed_size)] if (failed_size := search["fails_at"]) else [],
+            "shapes": [_failed_size_line(failed_size)] if (failed_size := search.fails_at) else [],
         }
-        cells = [(row["size"], *(row[figure] for figure in figures), outcome_text(row)) for row in measured_rows]
+        cells = [(row.size, *(row[figure] for figure in figures), outcome_text(row)) for row in measured_rows]
         yield Chart(
             f"capacity-{name.replace('_', '-')}",
             base.title_with_caveats(run, f"{title} against size", "simulator", "hollow"),
@@ -70,13 +71,13 @@ def against_size(run: ChartedRun) -> Iterator[Chart]:
         )
 
 
-def _points(label: str, rows: list[Row], figure: str, color: str) -> Row:
+def _points(label: str, rows: list[SizeRow], figure: str, color: str) -> Row:
     marker = {
         "size": 9,
-        "color": [base.RED if row["failures"] else color for row in rows],
-        "symbol": ["x" if row["failures"] else "circle" for row in rows],
+        "color": [base.RED if row.failures else color for row in rows],
+        "symbol": ["x" if row.failures else "circle" for row in rows],
     }
-    sizes, values = [row["size"] for row in rows], [row[figure] for row in rows]
+    sizes, values = [row.size for row in rows], [row[figure] for row in rows]
     return {"type": "scatter", "mode": "markers", "name": label, "x": sizes, "y": values, "marker": marker}
 
 

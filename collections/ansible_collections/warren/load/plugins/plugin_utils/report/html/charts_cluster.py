@@ -32,7 +32,7 @@ SPAN_COLORS = {"step": base.BLUE, "beside": base.GRAY, "leader": base.GREEN, "fa
 
 def timeline(run: ChartedRun) -> Iterator[Chart]:
     """Chart each step, fault and outage as a row of bars."""
-    failed_phases = {phase["name"] for phase in run.get("run.phases") or [] if phase["status"] not in ("ok", "skipped")}
+    failed_phases = {phase["name"] for phase in run.document["run"]["phases"] if phase["status"] == "failed"}
     lanes: dict[str, list[Span]] = defaultdict(list)
     for span in run.spans:
         lanes[without_round(span.name) if span.kind == "step" else span.name].append(span)
@@ -180,7 +180,7 @@ def _missed_heartbeats_text(run: ChartedRun) -> str:
 
     The misses cannot be plotted, because their times are not recorded.
     """
-    missed = run.get("measurements.hollow.missed_deadlines")
+    missed = run.measurements.hollow.missed_deadlines
     return f"; workers missed {pluralize(missed, 'heartbeat deadline')} in all" if missed else ""
 
 
@@ -229,14 +229,14 @@ def containers(run: ChartedRun) -> Iterator[Chart]:
 def workers(run: ChartedRun) -> Iterator[Chart]:
     """Chart the number of ready and down workers over time. There is no chart if no worker was ever missing."""
     curves: dict[str, Points] = {}
-    ready_at_start = run.get("environment.workers_ready")
+    ready_at_start = run.document["environment"].get("workers_ready")
     polled = [(event["t"], finite_float(event["ready"])) for event in run.journal if event["event"] == "workers"]
     down_nodes: set[str] = set()
-    for change in run.get("measurements.recovery.changes") or []:
-        down_nodes = down_nodes | {change["node"]} if change["status"] == "down" else down_nodes - {change["node"]}
-        polled.append(
-            (change["time"] - run.start_unix_time, run.get("measurements.recovery.ready_most") - len(down_nodes))
-        )
+    recovery = run.measurements.recovery
+    for change in recovery.changes:
+        down_nodes = down_nodes | {change.node} if change.status == "down" else down_nodes - {change.node}
+        if recovery.ready_most is not None:
+            polled.append((change.time - run.start_unix_time, recovery.ready_most - len(down_nodes)))
     for event in run.journal:
         ready = ((event.get("result") or {}).get("measurements") or {}).get("nodes_ready")
         if event["event"] == "phase-ended" and ready is not None:
@@ -278,27 +278,36 @@ def workers(run: ChartedRun) -> Iterator[Chart]:
     )
 
 
+class _Stage(t.NamedTuple):
+    step: str
+    low: float
+    high: float
+    timer: float | None
+
+
 def start_time(run: ChartedRun) -> Iterator[Chart]:
     """Chart the mean time of each stage between a create call and its containers running."""
-    stages = [stage for stage in run.get("anatomy") or [] if stage["low"] is not None and stage["high"] is not None]
+    stages = [
+        _Stage(row["step"], row["low"], row["high"], row["timer"])
+        for row in run.document.get("anatomy", [])
+        if row["low"] is not None and row["high"] is not None
+    ]
     if not stages:
         return
-    names = [base.escape_label(stage["step"]) for stage in stages]
-    exact_texts = [
-        quantity(stage["high"], "s") if number(stage["low"]) == number(stage["high"]) else None for stage in stages
-    ]
+    names = [base.escape_label(stage.step) for stage in stages]
+    exact_texts = [quantity(stage.high, "s") if number(stage.low) == number(stage.high) else None for stage in stages]
     texts = [
-        text or f"{number(stage['low'])} to {quantity(stage['high'], 's')}"
+        text or f"{number(stage.low)} to {quantity(stage.high, 's')}"
         for text, stage in zip(exact_texts, stages, strict=True)
     ]
     trace = {"type": "bar", "orientation": "h", "y": names, "hoverinfo": "skip"}
     data = [
-        trace | {"name": "at least", "x": [stage["low"] for stage in stages], "marker": {"color": base.BLUE}},
+        trace | {"name": "at least", "x": [stage.low for stage in stages], "marker": {"color": base.BLUE}},
         trace
-        | {"name": "at most", "x": [round(stage["high"] - stage["low"], 6) for stage in stages], "text": texts}
+        | {"name": "at most", "x": [round(stage.high - stage.low, 6) for stage in stages], "text": texts}
         | {"marker": {"color": "rgba(59,130,246,0.3)"}, "textposition": "outside", "cliponaxis": False},
     ]
-    longest = max(stages, key=lambda stage: stage["low"])
+    longest = max(stages, key=lambda stage: stage.low)
     layout = {
         "height": 110 + 30 * len(stages),
         "barmode": "stack",
@@ -311,12 +320,12 @@ def start_time(run: ChartedRun) -> Iterator[Chart]:
         "start-time",
         base.title_with_caveats(run, "Where a container's start time goes", "simulator", "hollow"),
         "Mean time of each stage between the create call and a running container. A stage that was not observed "
-        f"directly is shown as a range; '{longest['step']}' took at least {quantity(longest['low'], 's')}.",
+        f"directly is shown as a range; '{longest.step}' took at least {quantity(longest.low, 's')}.",
         {"data": data, "layout": layout},
         base.table(
             ["Stage", "What happens", "Mean", "Timer (s)"],
             [
-                (stage["step"], MEANING.get(stage["step"]), text, stage.get("timer"))
+                (stage.step, MEANING.get(stage.step), text, stage.timer)
                 for stage, text in zip(stages, texts, strict=True)
             ],
         ),

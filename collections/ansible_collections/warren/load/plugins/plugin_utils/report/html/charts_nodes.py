@@ -10,7 +10,6 @@ import math
 import typing as t
 from collections import Counter
 
-from ....module_utils.records.measurement import counts_at
 from ....module_utils.text.units import number
 from ...display.blocks import Chart
 from .. import nodes
@@ -43,7 +42,7 @@ def placement(run: ChartedRun) -> Iterator[Chart]:
     counts = nodes.containers_by_node(run.document)
     if not counts:
         return
-    used_nodes = Counter(counts_at(run.document, "measurements.await.placement")).most_common()
+    used_nodes = Counter(run.measurements.await_.placement).most_common()
     even_share = sum(counts) / len(counts)
     bars = [*used_nodes, *[("(unused)", 0)] * (len(counts) - len(used_nodes))]
     yield Chart(

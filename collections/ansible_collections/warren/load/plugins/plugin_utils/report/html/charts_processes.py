@@ -13,7 +13,9 @@ import statistics
 import typing as t
 from collections import Counter, defaultdict
 
-from ....module_utils.text.units import number, quantity
+from ....module_utils.records.figures import Figure
+from ....module_utils.records.measurement import read
+from ....module_utils.text.units import quantity
 from ...display.blocks import Chart
 from ...display.columns import clean
 from . import charts_base as base
@@ -39,19 +41,12 @@ LEAKS = {
 }
 
 
-def _process_rows(run: ChartedRun) -> dict[ChartedProcess, Row]:
-    """Return each process's resource usage summary from results.json. A killed run may have none."""
-    return {
-        ChartedProcess(host_label(str(row.get("host"))), row["name"]): row
-        for kind in ("managers", "workers", "others")
-        for row in run.get(f"measurements.resources.{kind}") or []
-    }
-
-
 def _kinds(run: ChartedRun, processes: t.Iterable[ChartedProcess]) -> dict[ChartedProcess, str]:
     """Return each process's kind (manager, worker, host or other). If none was recorded, guess it from the name."""
-    recorded = {process.name: row.get("kind") for process, row in _process_rows(run).items()}
-    guessed = {manager["name"]: "manager" for manager in run.get("environment.managers") or []}
+    recorded = {row.name: row.kind for row in run.processes}
+    guessed = {
+        manager["name"]: "manager" for manager in run.document["environment"].get("managers", []) if "name" in manager
+    }
     guessed |= {"-": "host", "engine": "other", "hollow-workers": "other"}
     return {process: recorded.get(process.name) or guessed.get(process.name, "worker") for process in processes}
 
@@ -189,9 +184,9 @@ def cpu(run: ChartedRun) -> Iterator[Chart]:
 
 def host_cpu(run: ChartedRun) -> Iterator[Chart]:
     """Chart each host's CPU use."""
-    hosts = run.get("environment.hosts") or []
+    hosts = run.document["environment"].get("hosts", [])
     # The busy time is that of the whole machine, even in a container.
-    cores = {host_label(host["name"]): host.get("_machine_cores", host.get("cores")) for host in hosts}
+    cores = {host_label(host["name"]): host.get("_machine_cores", host.get("cores")) or 0 for host in hosts}
     curves = {
         process: _peaks(run, _rates(metrics["cpu_busy_s"]), 100 / cores[process.host], cap=100)
         for process, metrics in run.metrics.items()
@@ -222,7 +217,7 @@ def memory(run: ChartedRun) -> Iterator[Chart]:
     curves = {process: _peaks(run, points, 1 / MEGABYTE) for process, points in sizes.items()}
     limits = [
         base.limit_line(f"{entry['label']} limit", entry["limit"])
-        for entry in run.get("judgement.objectives") or []
+        for entry in run.document["judgement"]["objectives"]
         # Draw a memory limit only if usage exceeds half of it, because a distant limit would flatten the curves.
         if entry["id"] in ("manager-memory", "worker-memory")
         and entry["limit"]
@@ -239,7 +234,7 @@ def goroutines(run: ChartedRun) -> Iterator[Chart]:
         if "go_goroutines" in metrics
     }
     description = "Goroutines of each process that exports them"
-    if rate := run.get("measurements.resources.goroutines_growth"):
+    if rate := run.measurements.resources.goroutines_growth:
         description += f"; the fastest sustained growth is {_estimate_text(rate)} per minute"
     yield from _chart_by_process(run, "goroutines", "Goroutines", description, "", curves)
 
@@ -264,25 +259,24 @@ def raft(run: ChartedRun) -> Iterator[Chart]:
 
 def soak(run: ChartedRun) -> Iterator[Chart]:
     """Chart the growth of memory and open files under steady load, with the measured growth rates."""
-    row_by_name = {process.name: row for process, row in _process_rows(run).items()}
-    start = run.get("measurements.hold.started")
+    kinds, resources = {row.name: row.kind for row in run.processes}, run.measurements.resources
+    start = run.measurements.hold.started
     if start is None:
         return
     start -= run.start_unix_time
     end = max(
         (span.end or run.end for span in run.spans if span.start <= start + 1 and span.kind == "step"), default=run.end
     )
-    for column, key, title, unit, scale in (
-        ("private_bytes", "memory", "private memory", "MB", 1 / MEGABYTE),
-        ("open_files", "open_files", "open files", "", 1),
+    for column, key, title, unit, scale, rate in (
+        ("private_bytes", "memory", "private memory", "MB", 1 / MEGABYTE, resources.memory_growth),
+        ("open_files", "open_files", "open files", "", 1, resources.open_files_growth),
     ):
         curves = {}
         for process, usage in run.usage.items():
             hold_points = [point for point in usage[column] if start <= point[0] <= end]
-            if hold_points and row_by_name.get(process.name, {}).get("kind") != "other":
+            if hold_points and kinds.get(process.name) != "other":
                 curves[process] = _peaks(run, [(time, value - hold_points[0][1]) for time, value in hold_points], scale)
         description = f"Change in {title} since the hold began"
-        rate = run.get(f"measurements.resources.{key}_growth")
         if rate:
             description += f"; the fastest sustained growth is {_estimate_text(rate)} {unit or 'files'} per minute"
         name, yaxis = f"soak-{key.replace('_', '-')}", base.axis(f"change ({unit or 'files'})")
@@ -290,26 +284,26 @@ def soak(run: ChartedRun) -> Iterator[Chart]:
             yield dataclasses.replace(chart, summary=f"{description}.")
 
 
-def _estimate_text(figure: Row) -> str:
-    has_bounds = figure["low"] is not None and figure["high"] is not None and figure["low"] != figure["high"]
-    return number(figure["value"]) + (f" ({number(figure['low'])} to {number(figure['high'])})" if has_bounds else "")
+def _estimate_text(figure: Figure) -> str:
+    has_bounds = figure.low is not None and figure.high is not None and figure.low != figure.high
+    return f"{read(figure)}" + (f" ({read(figure.low)} to {read(figure.high)})" if has_bounds else "")
 
 
 def leaks(run: ChartedRun) -> Iterator[Chart]:
     """Chart the resources that each process still held after each round of creating and deleting services."""
     rows_by_resource = defaultdict(list)
-    for row in run.get("measurements.leaks.held") or []:
-        rows_by_resource[row["what"]].append(row)
+    for row in run.measurements.leaks.held:
+        rows_by_resource[row.what].append(row)
     for resource, title in LEAKS.items():
-        rows = sorted(rows_by_resource[resource], key=lambda row: (not row["grew"], -row["per_service"]["value"]))
+        rows = sorted(rows_by_resource[resource], key=lambda row: (not row.grew, -(row.per_service.value or 0)))
         if not rows:
             continue
         data = [
-            base.line(row["process"], [x for x, _y in row["points"]], [y for _x, y in row["points"]], color)
+            base.line(row.process, [x for x, _y in row.points], [y for _x, y in row.points], color)
             | {"mode": "lines+markers"}
             for row, color in zip(rows, base.PALETTE, strict=False)
         ]
-        unit, growing_count = rows[0]["unit"], sum(row["grew"] for row in rows)
+        unit, growing_count = rows[0].unit, sum(row.grew for row in rows)
         layout = {"height": 270, "showlegend": True, "yaxis": base.axis(base.escape_label(unit), fixedrange=True)}
         yield Chart(
             f"leak-{resource.replace('_', '-')}",
@@ -319,6 +313,6 @@ def leaks(run: ChartedRun) -> Iterator[Chart]:
             {"data": data, "layout": layout | {"xaxis": base.axis("services deleted", fixedrange=True)}},
             base.table(
                 ["Process", f"Before ({unit})", f"After ({unit})", "Per service"],
-                [(row["process"], row["before"], row["after"], _estimate_text(row["per_service"])) for row in rows],
+                [(row.process, row.before, row.after, _estimate_text(row.per_service)) for row in rows],
             ),
         )

@@ -24,8 +24,9 @@ from . import charts_base as base
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
+    from ....module_utils.records.measurements.profiles import Capture
     from ...profiles.pprof.profile import Profile
-    from .series import ChartedRun, Row
+    from .series import ChartedRun
 
 MAX_FRAMES = 400  # maximum number of frames drawn, widest first; limited because each frame is an SVG element
 WIDTH_CHARS = 170  # characters that fit across the graph
@@ -38,16 +39,16 @@ def flame_graphs(run: ChartedRun) -> Iterator[Chart]:
 
     The flame graphs of the other processes are separate pages in the run's profiles/ folder.
     """
-    captures = run.get("measurements.profiles.captures") or []
+    captures = run.measurements.profiles.captures
     for kind, profile in itertools.product(("manager", "worker"), ("cpu", "heap")):
-        candidates = [row for row in captures if row["kind"] == kind and row["moment"] in ("load", "during", "now")]
-        busiest = max(candidates, key=lambda row: (row["profile"] == "cpu", row.get("cpu") or 0), default=None)
+        candidates = [row for row in captures if row.kind == kind and row.moment in ("load", "during", "now")]
+        busiest = max(candidates, key=lambda row: (row.profile == "cpu", row.cpu or 0), default=None)
         candidates = [
-            row for row in candidates if row["profile"] == profile and busiest and row["process"] == busiest["process"]
+            row for row in candidates if row.profile == profile and busiest and row.process == busiest.process
         ]
-        for row in sorted(candidates, key=lambda row: -(row.get("cpu" if profile == "cpu" else "rss_before") or 0)):
+        for row in sorted(candidates, key=lambda row: -((row.cpu if profile == "cpu" else row.rss_before) or 0)):
             try:
-                parsed = reading.read(run.folder / "profiles" / Path(row["file"]).name)
+                parsed = reading.read(run.folder / "profiles" / Path(row.file).name)
             except ProfileError:
                 continue
             if any(sample.values[parsed.column()] > 0 for sample in parsed.samples):
@@ -68,7 +69,7 @@ def _widest_frames(root: FlameNode) -> list[tuple[FlameNode, int, int]]:
     return frames
 
 
-def _chart(run: ChartedRun, row: Row, profile: Profile) -> Chart:
+def _chart(run: ChartedRun, row: Capture, profile: Profile) -> Chart:
     column = profile.column()
     format_value = profile.types[column].text
     root, flat = FlameNode("all"), Counter[str]()
@@ -106,10 +107,10 @@ def _chart(run: ChartedRun, row: Row, profile: Profile) -> Chart:
     }
     levels = min(VISIBLE_LEVELS, max(depth for _node, _caller, depth in frames))
     layout = {"height": 40 + 22 * levels, "margin": {"l": 0, "r": 0, "t": 28, "b": 0}}
-    subject = "CPU time" if row["profile"] == "cpu" else "heap in use"
+    subject = "CPU time" if row.profile == "cpu" else "heap in use"
     return Chart(
-        f"flame-{row['kind']}-{row['profile']}",
-        base.title_with_caveats(run, f"Flame graph: {subject} of {clean(row['process'])}", "simulator"),
+        f"flame-{row.kind}-{row.profile}",
+        base.title_with_caveats(run, f"Flame graph: {subject} of {clean(row.process)}", "simulator"),
         f"{format_value(root.width)} of {subject} under load. Callers are drawn above callees, and Warren's own "
         "code is dark orange. Click a frame to zoom.",
         {"data": [icicle], "layout": layout | {"uniformtext": {"minsize": 9, "mode": "hide"}}},

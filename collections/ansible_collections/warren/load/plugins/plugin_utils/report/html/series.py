@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import contextlib
 import csv
-import datetime
 import functools
 import gzip
 import json
@@ -23,9 +22,11 @@ from collections import defaultdict
 from pathlib import Path
 
 from ....module_utils.api.errors import NotLeader, from_message
-from ....module_utils.records.measurement import lookup, rows_at
+from ....module_utils.records.measurement import value_at
+from ....module_utils.records.measurements.processes import ProcessRow
 from ...measure.clocks import Clocks
 from ...phases import PHASES
+from ...results.loader import parse_timestamp
 from ...results.model import Results
 
 if t.TYPE_CHECKING:
@@ -114,11 +115,8 @@ class ChartedRun:
 
     def __init__(self, document: Results, folder: Path) -> None:
         self.document = document
+        self.measurements = document["measurements"]
         self.folder = folder
-
-    def get(self, path: str) -> t.Any:
-        """Return the value at a dotted path of the results document, or None."""
-        return lookup(self.document, path)
 
     def files(self, pattern: str) -> list[tuple[str, Path]]:
         """Return (name without extension, path) for each sample file that matches the pattern.
@@ -134,15 +132,15 @@ class ChartedRun:
 
     @functools.cached_property
     def _clocks(self) -> Clocks:
-        return Clocks.of_environment(self.get("environment"))
+        return Clocks.of_environment(self.document["environment"])
 
     @functools.cached_property
     def start_unix_time(self) -> float:
         """The start of the run, in Unix seconds on the generator's clock."""
-        with contextlib.suppress(*MALFORMED_DATA_ERRORS):
-            return finite_float(self.get("timeline.zero"))
-        with contextlib.suppress(*MALFORMED_DATA_ERRORS):
-            return self._clocks.from_controller(datetime.datetime.fromisoformat(self.get("run.started")).timestamp())
+        if timeline := self.document.get("timeline"):
+            return float(timeline["zero"])
+        if started := parse_timestamp(self.document["run"]["started"]):
+            return self._clocks.from_controller(started.timestamp())
         return float(self._events[0]["t"]) if self._events else 0.0
 
     @functools.cached_property
@@ -177,7 +175,7 @@ class ChartedRun:
         if "done_s" not in header:
             return calls
         # Sample files from the first release lack the column origin_unix_s, so fall back to the time of the first call.
-        fallback_origin, run_start = self.get(f"measurements.{name}.first_sent") or "nan", self.start_unix_time
+        fallback_origin, run_start = value_at(self.measurements, f"{name}.first_sent") or "nan", self.start_unix_time
         is_redirect = functools.cache(lambda text: isinstance(from_message(text), NotLeader))
         columns = ("origin_unix_s", "intended_s", "sent_s", "done_s", "error", "status")
         for origin, intended, sent, done, error, status in rows(path, *columns):
@@ -195,16 +193,18 @@ class ChartedRun:
                 calls.failed.append((time, took, error))
         return calls
 
+    @property
+    def processes(self) -> list[ProcessRow]:
+        """Each process's summary in results.json. A killed run may have none."""
+        return [*self.measurements.resources.nodes, *self.measurements.resources.others]
+
     def _sampler_files(self, stem: str) -> Iterator[tuple[str, float, Path]]:
         """Yield (host, start of the run on that host's clock, path) for each sampler file."""
         shifts = {host_label(host): offset.correction for host, offset in self._clocks.offsets.items()}
-        with contextlib.suppress(*MALFORMED_DATA_ERRORS):  # the environment lacks the hosts that were not inspected
-            shifts |= {
-                host_label(str(row["host"])): finite_float(str(row["clock_correction"]))
-                for kind in ("managers", "workers", "others")
-                for row in rows_at(self.document, f"measurements.resources.{kind}")
-                if "clock_correction" in row
-            }
+        # The environment lacks the hosts that were not inspected.
+        shifts |= {
+            host_label(row.host): row.clock_correction for row in self.processes if row.clock_correction is not None
+        }
         for name, path in self.files(f"{stem}-*"):
             host = name.removeprefix(f"{stem}-")
             yield host, self.start_unix_time + shifts.get(host, 0.0), path
@@ -253,9 +253,9 @@ class ChartedRun:
         times += [usage["rss_bytes"][-1][0] for usage in self.usage.values() if usage["rss_bytes"]]
         for calls in self.calls:
             times += [call[0] for call in calls.answered] + [call[0] for call in calls.failed]
-        duration = self.get("run.duration")
+        duration = self.document["run"].get("duration")
         # Ignore times far beyond the run's duration, so that damaged data cannot stretch the axis.
-        latest = 2 * duration + 600 if isinstance(duration, (int, float)) and duration > 0 else LONGEST_RUN
+        latest = 2 * duration + 600 if duration and duration > 0 else LONGEST_RUN
         return float(math.floor(max([0.0, *(time for time in times if time < latest)])) + 1)
 
     @functools.cached_property
@@ -298,12 +298,11 @@ class ChartedRun:
                 spans.append(Span("beside" if in_background else "step", name, event["t"], None))
             if name in index_by_step and (event["event"] == "phase-ended" or phase not in phases_with_begin_event):
                 spans[index_by_step[name]] = spans[index_by_step[name]]._replace(end=event["t"])
-        with contextlib.suppress(*MALFORMED_DATA_ERRORS):
-            spans += self._incidents()
+        spans += self._incidents()
         return sorted(spans, key=lambda span: span.start)
 
     def _incidents(self) -> Iterator[Span]:
-        for interval in self.get("timeline.intervals") or []:
+        for interval in self.document["timeline"]["intervals"] if "timeline" in self.document else ():
             kind, fault, target = interval["kind"], interval["what"], interval["target"]
             name = {
                 "fault": f"{fault} {target}",
@@ -313,12 +312,8 @@ class ChartedRun:
                 "replicas": "replicas missing",
             }.get(kind)
             if name:
-                yield Span(
-                    kind,
-                    name,
-                    finite_float(interval["start"]),
-                    None if interval["end"] is None else finite_float(interval["end"]),
-                )
+                end = interval["end"]
+                yield Span(kind, name, float(interval["start"]), None if end is None else float(end))
 
 
 def host_label(host: str) -> str:

@@ -15,6 +15,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.profiles.pprof import 
 from ansible_collections.warren.load.plugins.plugin_utils.report.html import charts_capacity
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts import BUILDERS, charts
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.series import ChartedRun
+from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
+from ansible_collections.warren.load.tests.support.documents import document_with
 from ansible_collections.warren.load.tests.support.stored_runs import UNPACKED
 
 UNIT = Path(__file__).parents[4]
@@ -44,7 +46,7 @@ class Stored:
         (self.folder / "samples/journal.jsonl").write_text("".join(lines))
 
     def charts(self):
-        return {chart.id: chart for chart in charts(self.document, self.folder)}
+        return {chart.id: chart for chart in charts(document_with(self.document), self.folder)}
 
 
 @pytest.fixture
@@ -240,7 +242,7 @@ def test_a_killed_steps_plain_file_is_read_up_to_its_last_whole_row(run):
 def test_stored_runs_are_charted_and_damage_costs_only_some_charts(release, tmp_path):
     source = UNPACKED / release / "results"
     folder = shutil.copytree(source, tmp_path / "run")
-    document = json.loads((folder / "results.json").read_text())
+    document = load(folder / "results.json")
     stored = ChartedRun(document, folder)
     whole = {chart.id for build in BUILDERS for chart in build(stored)}  # no builder may raise
     assert whole >= {"timeline", "containers", "memory", "distribution", "placement"}
@@ -250,20 +252,20 @@ def test_stored_runs_are_charted_and_damage_costs_only_some_charts(release, tmp_
             path.write_bytes(damaged)
             assert {chart.id for chart in charts(document, folder)} >= {"distribution", "placement"}
         path.write_bytes(content)
-    assert charts({}, tmp_path / "missing") == []
+    assert charts(document_with({}), tmp_path / "missing") == []
 
 
 def test_rows_that_are_no_finite_numbers_are_skipped(run):
     run.csv("latency-samples", CALLS, f"{ZERO},0,0,0.25,,List", f"{ZERO},1,1,soon,,List")
     run.csv("metrics-node", METRICS, *(f"{ZERO + 1},m1,go_goroutines,{value}" for value in ("inf", "many", 7)))
-    stored = ChartedRun(run.document, run.folder)
+    stored = ChartedRun(document_with(run.document), run.folder)
     assert [calls.answered for calls in stored.calls] == [[(0, 250)]]
     assert list(stored.metrics.values()) == [{"go_goroutines": [(1, 7)]}]
 
 
 def test_a_fault_step_is_no_span_of_its_own(run):
     run.journal((1, "phase-begins", {}), (2, "phase-begins", {"phase": "faults"}))
-    assert [span.name for span in ChartedRun(run.document, run.folder).spans] == ["create"]
+    assert [span.name for span in ChartedRun(document_with(run.document), run.folder).spans] == ["create"]
 
 
 def test_lost_workers_are_drawn_from_the_polls_and_the_metrics(run):
@@ -290,4 +292,4 @@ def test_a_search_has_no_chart_of_what_no_size_measured(run, monkeypatch):
     }
     run.document["measurements"]["capacity"] = {"dimension": "services", "sizes": [size]}
     monkeypatch.setattr(charts_capacity, "fit_growth_curves", lambda _sizes: {})
-    assert not list(charts_capacity.against_size(ChartedRun(run.document, run.folder)))
+    assert not list(charts_capacity.against_size(ChartedRun(document_with(run.document), run.folder)))

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 from pathlib import Path
 
@@ -16,10 +15,13 @@ from ansible_collections.warren.load.plugins.module_utils.node.processes.targets
 from ansible_collections.warren.load.plugins.plugin_utils.report import banner, reports
 from ansible_collections.warren.load.plugins.plugin_utils.results import node_logs
 from ansible_collections.warren.load.plugins.plugin_utils.run.end import log_keeping
+from ansible_collections.warren.load.tests.support.documents import document_with
 from ansible_collections.warren.load.tests.support.panics import CRASH
 from ansible_collections.warren.load.tests.support.runs import Tasks
 
 SCENARIO = "steps: [{phase: create}]"
+RECORDS = [{"node": "worker-8", "status": "ready", "actual": "pending", "count": 1}]
+COUNT = {"at": 1.0, "kind": "count", "wanted": 1, "records": RECORDS, "ready": 20, "nodes": 20}
 
 
 def process(name, kind="worker"):
@@ -54,13 +56,19 @@ def test_a_green_run_and_a_cluster_of_the_user_keep_none(concluded, case):
     [
         ({}, []),
         ({"measurements": {"workers": {"lost_names": ["worker-17"]}}}, [17]),
-        ({"measurements": {"retired": {"nodes": {"worker-9": 2}}, "start_crashes": [{"node": "worker-3"}]}}, [3, 9]),
-        ({"histories": {"any": {"subject": "web", "entries": [{"records": [{"node": "worker-8"}]}]}}}, [8]),
+        (
+            {"measurements": {"retired": {"nodes": {"worker-9": 2}}, "start_crashes": [CRASH | {"node": "worker-3"}]}},
+            [3, 9],
+        ),
+        (
+            {"histories": {"any": {"subject": "web", "kind": "service", "entries": [COUNT], "omitted": 0, "said": []}}},
+            [8],
+        ),
         ({"measurements": {"resources": {"crashed_nodes": [f"worker-{n}" for n in range(1, 20)]}}}, [1, 2, 3, 4, 5]),
     ],
 )
 def test_of_many_workers_only_those_that_a_problem_names(concluded, monkeypatch, document, kept):
-    monkeypatch.setattr(log_keeping, "load", lambda _path, masked: document)
+    monkeypatch.setattr(log_keeping, "load", lambda _path, masked: document_with(document))
     assert log_keeping.choose(concluded(20)) == ["manager-1", *(f"worker-{number}" for number in kept)]
 
 
@@ -121,7 +129,7 @@ def test_the_reports_lead_to_the_log_of_a_crash(run, is_kept):
     tasks("conclude")
     files = [f"{node_logs.FOLDER}/manager-1.log"] if is_kept else []
     tasks.host.call("report", tasks.host.called("report")[0] | {"files": files})
-    document, folder = json.loads(json.dumps(tasks.host.results)), Path("/results/run")
+    document, folder = tasks.host.results, Path("/results/run")
     summary = banner.render(reports.printed_lines(document, folder, [reports.PAGE]))
     texts = {name: content.decode() for name, content in reports.files(document, folder).items()}
     place = "logs/manager-1.log in the results" if is_kept else "/state/manager-1/log on localhost"
