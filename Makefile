@@ -158,7 +158,7 @@ test-pythons: $(TEST_READY)
 
 .PHONY: format
 format: $(TEST_READY)
-	@$(BIN)/ruff check --fix && $(BIN)/ruff format && for script in message_stubs setting_files phase_files doc_tables starter; do $(BIN)/python scripts/$$script.py || exit; done
+	@$(BIN)/ruff check --fix && $(BIN)/ruff format && for script in message_stubs setting_files phase_files doc_tables results_schema starter; do $(BIN)/python scripts/$$script.py || exit; done
 
 .PHONY: constraints
 constraints: $(TEST_READY)

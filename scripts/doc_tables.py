@@ -3,7 +3,7 @@
     .venv/bin/python scripts/doc_tables.py
 
 A table lies between `<!-- begin NAME -->` and `<!-- end -->`. test_doc_tables.py fails while one is out of date.
-The script also writes docs/measurement-paths.txt, from the schema of the measurements.
+The script also writes docs/measurement-paths.txt, from the records of the measurements.
 """
 
 from __future__ import annotations
@@ -21,7 +21,8 @@ sys.path.insert(0, str(ROOT / "collections"))
 
 from setting_files import description, values_sentence
 
-from ansible_collections.warren.load.plugins.module_utils.judge import measurement_schema as schema
+from ansible_collections.warren.load.plugins.module_utils.judge.measurement_paths import Group, nameable
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import Each, Items, Leaf, Shape
 from ansible_collections.warren.load.plugins.module_utils.judge.cause_table import CAUSES
 from ansible_collections.warren.load.plugins.module_utils.judge.limits import limit_text
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import (
@@ -174,18 +175,18 @@ def excuses() -> str:
     return table(["defect", "objectives", "up to"], rows)
 
 
-def _paths(path: str, shape: schema.Shape) -> t.Iterator[tuple[str, str]]:
+def _paths(path: str, shape: Shape) -> t.Iterator[tuple[str, str]]:
     """(path, unit) of each number below ``path``. The statistics of a distribution are one entry."""
-    if isinstance(shape, schema.Leaf) and shape.unit:
+    if isinstance(shape, Leaf) and shape.unit:
         yield path, shape.unit
-    elif isinstance(shape, schema.Fields) and {"p50", "mean"} <= shape.of.keys():
+    elif isinstance(shape, Group) and {"p50", "mean"} <= shape.of.keys():
         yield from _paths(f"{path}.STAT", shape.of["p50"])
-    elif isinstance(shape, schema.Fields):
+    elif isinstance(shape, Group):
         for key, child in shape.of.items():
             yield from _paths(f"{path}.{key}", child)
-    elif isinstance(shape, schema.Items):
+    elif isinstance(shape, Items):
         yield from _paths(f"{path}[]", shape.of)
-    elif isinstance(shape, schema.Each):
+    elif isinstance(shape, Each):
         yield from _paths(f"{path}.*", shape.of)
 
 
@@ -194,7 +195,7 @@ def path_list() -> str:
     head = "# The paths that an objective can use, with their units. Generated; see objectives.md#measurement-paths.\n"
     groups = (
         "".join(f"{path}  ({unit})\n" for path, unit in sorted(_paths(key, shape)))
-        for key, shape in sorted(schema.MEASUREMENTS.of.items())
+        for key, shape in sorted(nameable().of.items())
     )
     return "\n".join([head, *filter(None, groups)])
 

@@ -9,10 +9,20 @@ from __future__ import annotations
 import json
 import re
 import xml.etree.ElementTree as ET
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 import jsonschema
+
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import (
+    Each,
+    Either,
+    Fields,
+    Items,
+    Shape,
+    shape_of,
+)
 
 SCHEMA = Path(__file__).parents[2] / "docs/results.schema.json"
 FILES = ("results.json", "report.txt", "report.md", "report.html", "junit.xml")
@@ -93,6 +103,19 @@ class JunitWatch:
             assert bool(red) == bool(code), f"the exit code is {code}, but the red cases of {self._path} are {red}"
 
 
+def undeclared_keys(value: object, shape: Shape, path: str) -> Iterator[str]:
+    """The paths of the keys in stored data that its records do not declare."""
+    if isinstance(shape, Either):
+        yield from min((list(undeclared_keys(value, option, path)) for option in shape.options), key=len)
+    elif isinstance(shape, Items) and isinstance(value, list):
+        for item in value:
+            yield from undeclared_keys(item, shape.of, f"{path}[]")
+    elif isinstance(shape, (Each, Fields)) and isinstance(value, dict):
+        for key, child in value.items():
+            declared = shape.of if isinstance(shape, Each) else shape.of.get(key)
+            yield from undeclared_keys(child, declared, f"{path}.{key}") if declared else [f"{path}.{key}"]
+
+
 def results_problems(folder: Path) -> list[str]:
     """What is wrong with the results of a run in a folder."""
     missing = [f"{name} is missing" for name in FILES if not (folder / name).is_file()]
@@ -101,6 +124,8 @@ def results_problems(folder: Path) -> list[str]:
     document = json.loads((folder / "results.json").read_text(encoding="utf-8"))
     validator = jsonschema.Draft202012Validator(json.loads(SCHEMA.read_text(encoding="utf-8")))
     found = [f"results.json: {error.json_path}: {error.message[:200]}" for error in validator.iter_errors(document)]
+    undeclared = undeclared_keys(document["measurements"], shape_of(Measurements), "measurements")
+    found += [f"results.json: no record declares {path}" for path in dict.fromkeys(undeclared)]
     found += [f"{name} is missing" for name in document.get("files", []) if not (folder / name).is_file()]
     cases = {case.get("name", "") for case in ET.parse(folder / "junit.xml").getroot().iter("testcase")}
     objectives = document["judgement"]["objectives"]

@@ -14,7 +14,8 @@ import typing as t
 import jmespath
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.judge import measurement_schema as schema
+from ansible_collections.warren.load.plugins.module_utils.judge.measurement_paths import Group, nameable, shape_at
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import Each
 from ansible_collections.warren.load.plugins.plugin_utils.report.sections import sections
 from ansible_collections.warren.load.tests.support.documented import COLLECTION, DOCS
 
@@ -57,7 +58,7 @@ def test_every_label_is_printed(definitions, runs):
 
 
 def test_every_row_has_a_definition_and_paths_that_exist(definitions, runs):
-    measurements = schema.Fields({**schema.MEASUREMENTS.of, "steps": schema.Each(None)})
+    measurements = Group(of={**nameable().of, "steps": Each()})
     for row in definitions:
         assert row.text, row
         assert row.paths, row
@@ -65,4 +66,4 @@ def test_every_row_has_a_definition_and_paths_that_exist(definitions, runs):
             if path.startswith("."):
                 assert any(jmespath.search(path[1:], run) is not None for run in runs), path
             else:
-                schema.shape_of(jmespath.compile(path).parsed, measurements)  # raises UnknownPath
+                shape_at(jmespath.compile(path).parsed, measurements)  # raises UnknownPath

@@ -58,10 +58,11 @@ import re
 import reprlib
 import typing as t
 
+from ..records.shapes import Each, Items, Leaf, Shape
 from ..text import untrusted
 from ..text.units import UNITS, dimension
 from . import causes, row_defaults
-from .measurement_schema import MEASUREMENTS, Each, Fields, Items, Leaf, UnknownPath, shape_of
+from .measurement_paths import Group, UnknownPath, nameable, shape_at, with_steps
 from .model import ObjectiveKind
 
 try:
@@ -211,8 +212,9 @@ def load_rows(raw: object, steps: t.Iterable[t.Mapping[str, object]] = ()) -> li
 
     ``steps`` gives the ``id`` and ``phase`` of each scenario step that an objective may refer to.
     """
-    step_shapes = {str(step["id"]): MEASUREMENTS.of.get(str(step["phase"])) for step in steps}
-    shape = Fields({**MEASUREMENTS.of, "steps": Fields(step_shapes)}) if step_shapes else MEASUREMENTS
+    phase_by_step = {str(step["id"]): str(step["phase"]) for step in steps}
+    shape = with_steps(phase_by_step)
+    user_steps = [step for step, phase in phase_by_step.items() if phase not in nameable().of]
     if not isinstance(raw, list):
         raise ObjectiveError("The objectives are not a list: write one '- id: ...' entry for each.")
     if not raw:
@@ -224,9 +226,7 @@ def load_rows(raw: object, steps: t.Iterable[t.Mapping[str, object]] = ()) -> li
         if row.id in ids:
             raise ObjectiveError(f"Objective '{row.id}' appears twice: give each a unique id.")
         ids.add(row.id)
-        reads_user_step = any(
-            row.reads(f"steps.{name}") for name, step_shape in step_shapes.items() if step_shape is None
-        )
+        reads_user_step = any(row.reads(f"steps.{name}") for name in user_steps)
         rows.append(dataclasses.replace(row, signed=True) if reads_user_step else row)
     if all(row.disabled for row in rows):
         raise ObjectiveError("Every objective is switched off: a run that judges nothing cannot pass.")
@@ -253,7 +253,7 @@ def search(path: str, measurements: object) -> object:
         return None
 
 
-def _parse_row(entry: object, position: int, shape: Fields) -> ValidObjective:
+def _parse_row(entry: object, position: int, shape: Group) -> ValidObjective:
     if not isinstance(entry, dict):
         raise ObjectiveError(f"Objective number {position} is not a mapping: write 'id: ...', 'path: ...' and so on.")
     name = _name_in_errors(entry, position)
@@ -361,18 +361,18 @@ def _parse_timers(name: str, value: object) -> float:
     return timers
 
 
-def _path_shape(name: str, key: str, path: str, schema: Fields) -> object:
+def _path_shape(name: str, key: str, path: str, schema: Group) -> Shape:
     try:
-        return shape_of(compile_path(path).parsed, schema)
+        return shape_at(compile_path(path).parsed, schema)
     except ValueError as error:
         raise ObjectiveError(f"{name}: '{key}' is not a JMESPath expression: {error}.") from error
     except UnknownPath as error:
         raise ObjectiveError(f"{name}: '{key}' is '{path}', but {error}.") from error
 
 
-def _check_path(name: str, key: str, path: str, unit: str, schema: Fields) -> None:
+def _check_path(name: str, key: str, path: str, unit: str, schema: Group) -> None:
     shape = _path_shape(name, key, path, schema)
-    if isinstance(shape, (Fields, Each, Items)):
+    if isinstance(shape, (Group, Each, Items)):
         raise ObjectiveError(f"{name}: '{key}' is '{path}', which is a group of values: name one of them.")
     if isinstance(shape, Leaf) and shape.unit and dimension(shape.unit) != dimension(unit):
         raise ObjectiveError(
@@ -401,7 +401,7 @@ def _parse_limits(
     entry: dict[str, object],
     key: str,
     value: object,
-    shape: Fields,
+    shape: Group,
     base: dict[str, Limit] | None = None,
 ) -> dict[str, Limit]:
     """Validate and return a set of limits, without filling in defaults.

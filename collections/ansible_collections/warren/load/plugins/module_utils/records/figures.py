@@ -39,26 +39,52 @@ WriteCount = t.Annotated[Whole, Unit("writes")]
 
 
 class Figure(Record):
-    """A number with its 95 % confidence interval or its bounds, and with what limits a verdict on it."""
+    """A measured number. low and high are the bounds of its 95 % interval, and n is the number of samples.
+
+    Each is null if unknown. The other fields say what limits a verdict on it.
+    """
 
     value: Real = ABSENT
     unit: str = ABSENT
     low: Real = ABSENT
     high: Real = ABSENT
-    n: t.Annotated[Whole, Doc("The number of samples.")] = ABSENT
-    effective: t.Annotated[Whole, Doc("The effective sample size, if correlation makes it smaller than n.")] = ABSENT
-    largest: t.Annotated[Real, Doc("The largest sample, if n would bound the value but effective does not.")] = ABSENT
-    timers: t.Annotated[Real, Doc("The part of a duration that was spent waiting for Warren's timers.")] = ABSENT
-    at_least: t.Annotated[bool, Doc("The value is only a lower bound.")] = ABSENT
-    coverage: t.Annotated[str, Doc("How much of the data was observed.")] = ABSENT
-    complete: t.Annotated[Flag, Doc("An incomplete value can fail an objective, but not pass one.")] = ABSENT
-    unjudged: t.Annotated[str, Doc("Why the value is not judged against a limit.")] = ABSENT
-    example: str = ABSENT
-    starved: t.Annotated[Real, Doc("The fraction of the value that a manager spent waiting for a CPU.")] = ABSENT
-    max: t.Annotated[Real, Doc("The largest sample, which is judged instead if samples are too few.")] = ABSENT
-    missing: t.Annotated[Whole, Doc("The number of calls that got no reply.")] = ABSENT
-    worst: t.Annotated[Real, Doc("The value if those calls were the slowest; null if it is one of them.")] = ABSENT
-    capped: t.Annotated[str, Doc("The setting that capped the value, which can then pass but not fail.")] = ABSENT
+    n: Whole = ABSENT
+    effective: t.Annotated[
+        Whole,
+        Doc("The effective sample size, if it is lower than n. It can be lower because slow calls come in bursts."),
+    ] = ABSENT
+    largest: t.Annotated[
+        Real, Doc("The largest sample. Present only if the effective sample size is too small for an upper bound.")
+    ] = ABSENT
+    timers: t.Annotated[Real, Doc("How much of this time was spent waiting for one of Warren's timers.")] = ABSENT
+    at_least: t.Annotated[
+        bool, Doc("True if the number is only a lower bound, because the measured activity had not finished.")
+    ] = ABSENT
+    coverage: t.Annotated[str, Doc("Which part of the processes, hosts or time the number covers.")] = ABSENT
+    complete: t.Annotated[
+        Flag, Doc("False if the data is incomplete. The number can then make an objective fail, but not pass.")
+    ] = ABSENT
+    unjudged: t.Annotated[str, Doc("Why no objective judges this number.")] = ABSENT
+    example: t.Annotated[str, Doc("An example of the counted items.")] = ABSENT
+    starved: t.Annotated[
+        Real, Doc("The share of this number, from 0 to 1, that a manager's wait for a CPU at that time can explain.")
+    ] = ABSENT
+    max: t.Annotated[
+        Real,
+        Doc(
+            "The largest sample. Present only if there are too few samples for this percentile. "
+            "Reports then show it instead."
+        ),
+    ] = ABSENT
+    missing: t.Annotated[Whole, Doc("The number of calls that got no reply. They are not among the samples.")] = ABSENT
+    worst: t.Annotated[
+        Real,
+        Doc(
+            "The value if the missing calls were all slower than every answered call. "
+            "Null if they would then determine it."
+        ),
+    ] = ABSENT
+    capped: t.Annotated[str, Doc("The setting that kept this rate from being higher.")] = ABSENT
 
 
 class Spread(Record):

@@ -232,7 +232,7 @@ def fields_of(kind: type, unit: str = "") -> dict[str, Shape]:
         optional = vars(kind)["__optional_keys__"]
         names = optional | vars(kind)["__required_keys__"]
     shapes = {}
-    for name, annotation in t.get_type_hints(kind, include_extras=True).items():
+    for name, annotation in _annotations(kind).items():
         if name not in names:
             continue
         shape = shape_of(annotation, unit)
@@ -240,6 +240,11 @@ def fields_of(kind: type, unit: str = "") -> dict[str, Shape]:
             shape = dataclasses.replace(shape, required=False)
         shapes[key_of(name)] = shape
     return shapes
+
+
+@functools.cache
+def _annotations(kind: type) -> dict[str, object]:
+    return t.get_type_hints(kind, include_extras=True)
 
 
 def key_of(name: str) -> str:

@@ -123,8 +123,8 @@ def _recorded(document: Results) -> dict[str, str]:
     run, measurements = document["run"], document["measurements"]
     recorded = {name: _format_value(value(document)) for name, _setting, value in _RECORDED}
     for name, phase in PHASES.items():
-        if isinstance(section := measurements.get(name), dict):
-            recorded |= phase.conditions(phase.result_of(section))
+        if isinstance(section := measurements.get(name), phase.result):
+            recorded |= phase.conditions(section)
     recorded[_METHOD] = _format_value(run["method"])
     recorded["profiles"] = "on" if run.get("profiling") else "off"
     if "cold" in measurements.containers:

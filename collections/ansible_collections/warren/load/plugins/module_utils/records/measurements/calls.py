@@ -74,6 +74,13 @@ class MethodCalls(CallStatistics):
     write: bool = ABSENT
     response_time: MillisecondsSpread = ABSENT
     slow_spans: Sequence[SlowSpan] = ABSENT
+    # Only in a side-by-side round.
+    timeouts: t.Optional[Counts] = ABSENT
+    unsent: CallCount = ABSENT
+    withheld: CallCount = ABSENT
+    rate_achieved: PerSecondFigure = ABSENT
+    send_lag: MillisecondsSpread = ABSENT
+    duration: Seconds = ABSENT
 
 
 class RateCalls(CallStatistics):
@@ -173,14 +180,14 @@ class PeriodicStall(Record):
 
 
 class Calibration(Record):
-    """Calls to a server that answers at once, which show the generator's own overhead."""
+    """The generator's own overhead, from calls to a dummy server on its host right before the measured calls."""
 
     calls: CallCount = ABSENT
     rate: PerSecond = ABSENT
     reply_bytes: Bytes = ABSENT
     error_count: CallCount = ABSENT
     response_time: MillisecondsSpread = ABSENT
-    stalled: PercentFigure = ABSENT
+    stalled: t.Annotated[PercentFigure, Doc("The share of the time in which the generator was stalled.")] = ABSENT
     stall_max: MillisecondsFigure = ABSENT
 
 

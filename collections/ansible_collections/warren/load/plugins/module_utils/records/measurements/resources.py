@@ -123,10 +123,10 @@ class Cost(Record):
 class LeftRecords(Record):
     """The container records after a round."""
 
-    churned: ServiceCount = ABSENT
-    records_left: RecordCount = ABSENT
-    orphans: RecordCount = ABSENT
-    running: RecordCount = ABSENT
+    churned: Count = ABSENT
+    records_left: Count = ABSENT
+    orphans: Count = ABSENT
+    running: Count = ABSENT
 
 
 class Held(Record):

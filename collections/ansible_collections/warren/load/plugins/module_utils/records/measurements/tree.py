@@ -5,9 +5,11 @@
 
 from __future__ import annotations
 
+import typing as t
 from collections.abc import Mapping, Sequence
 
 from ..record import ABSENT, Record
+from ..shapes import Doc
 from .calls import LatencyResult, RpcTotals, ThroughputResult
 from .capacity import CapacityResult
 from .checks import Agreement, DefectSigns, Failing, JudgedSideEffects, LostWorkers, RunInvariants, RunReplies
@@ -37,7 +39,9 @@ class Measurements(Record):
     failing: Failing = ABSENT
     defect_signs: DefectSigns = ABSENT
     rpcs: RpcTotals = ABSENT
-    sites: Sequence[Site] = ABSENT
+    sites: t.Annotated[Sequence[Site], Doc("The functions that the profiles captured on a missed limit point to.")] = (
+        ABSENT
+    )
     capture_errors: Sequence[str] = ABSENT
     leaks: Leaks = ABSENT
     kept: Kept = ABSENT

@@ -121,7 +121,7 @@ class _UnusableError(Exception):
 def _cpu(folder: Path, rows: Sequence[Capture]) -> _ProcessUsage:
     row = _row(rows, "load", "cpu")
     stacks, period = _stacks(folder, row, "cpu")
-    return _ProcessUsage(stacks, period, float(row.began), float(row.began) + float(row.seconds))
+    return _ProcessUsage(stacks, period, row.began, row.began + row.seconds)
 
 
 def _heap(folder: Path, rows: Sequence[Capture]) -> _ProcessUsage:
@@ -132,16 +132,16 @@ def _heap(folder: Path, rows: Sequence[Capture]) -> _ProcessUsage:
 def _allocations(folder: Path, rows: Sequence[Capture]) -> _ProcessUsage:
     """Return the allocations during the run. The baseline is subtracted, because Go's counts are cumulative."""
     final = _row(rows, "after", "allocs")
-    if final.get("from_start"):  # a side-by-side round has a new manager, and needs no baseline
-        began = float(_row(rows, "load", "cpu")["began"])
-        return _ProcessUsage(*_stacks(folder, final, "alloc_space"), began, float(final["began"]))
+    if final.from_start:  # a side-by-side round has a new manager, and needs no baseline
+        began = _row(rows, "load", "cpu").began
+        return _ProcessUsage(*_stacks(folder, final, "alloc_space"), began, final.began)
     baseline = _row(rows, "baseline", "allocs")
-    if baseline.get("pid") != final.get("pid"):
-        raise _UnusableError(f"{baseline['process']} was restarted, so its allocations are unknown")
+    if baseline.pid != final.pid:
+        raise _UnusableError(f"{baseline.process} was restarted, so its allocations are unknown")
     before, _period = _stacks(folder, baseline, "alloc_space")
     after, period = _stacks(folder, final, "alloc_space")
     stacks = {stack: value - before.get(stack, 0) for stack, value in after.items() if value > before.get(stack, 0)}
-    return _ProcessUsage(stacks, period, float(baseline["began"]), float(final["began"]))
+    return _ProcessUsage(stacks, period, baseline.began, final.began)
 
 
 def _row(rows: Sequence[Capture], moment: str, profile: str) -> Capture:

@@ -9,8 +9,9 @@ import typing as t
 import pytest
 import yaml
 
-from ansible_collections.warren.load.plugins.module_utils.judge.measurement_schema import MEASUREMENTS, Fields, Leaf
+from ansible_collections.warren.load.plugins.module_utils.judge.measurement_paths import Group, nameable
 from ansible_collections.warren.load.plugins.module_utils.judge.rows import ObjectiveError, load_rows
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import Leaf
 from ansible_collections.warren.load.plugins.module_utils.text.units import UNITS
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
@@ -155,7 +156,7 @@ def test_whatever_is_measured_can_be_judged():
     def units(shape):
         if isinstance(shape, Leaf):
             yield shape.unit
-        for inner in shape.of.values() if isinstance(shape, Fields) else [shape.of] if hasattr(shape, "of") else []:
+        for inner in shape.of.values() if isinstance(shape, Group) else [shape.of] if hasattr(shape, "of") else []:
             yield from units(inner)
 
-    assert set(units(MEASUREMENTS)) - {""} <= set(UNITS)
+    assert set(units(nameable())) - {""} <= set(UNITS)

@@ -10,7 +10,7 @@ import random
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.warren.load.plugins.module_utils.judge.measurement_schema import MEASUREMENTS
+from ansible_collections.warren.load.plugins.module_utils.judge.measurement_paths import nameable
 from ansible_collections.warren.load.plugins.module_utils.stats import summaries
 
 
@@ -24,7 +24,7 @@ def test_shape():
 
 def test_every_statistic_that_an_objective_may_name_is_measured():
     result = summaries.summary(map(float, range(1, 2001)), "ms")
-    assert set(result) == set(MEASUREMENTS.of["latency"].of["response_time"].of)
+    assert set(result) == set(nameable().of["latency"].of["response_time"].of)
     assert [result[name]["value"] for name in ("min", "p90", "p999")] == [1, 1800, 1998]
 
 

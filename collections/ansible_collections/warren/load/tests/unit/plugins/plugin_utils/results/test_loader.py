@@ -9,10 +9,12 @@ import json
 from pathlib import Path
 
 import pytest
+import results_schema
 
-from ansible_collections.warren.load.plugins.module_utils.node.profiler.profiling import MOMENTS
-from ansible_collections.warren.load.plugins.module_utils.records.figures import Figure
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import shape_of
 from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
+from ansible_collections.warren.load.tests.support.results_rules import undeclared_keys
 from ansible_collections.warren.load.tests.support.stored_runs import UNPACKED, leaves
 
 COLLECTION = Path(__file__).parents[5]
@@ -35,10 +37,25 @@ def test_required_keys_are_filled_in(tmp_path):
     assert loaded["run"] == {"id": "a", **times, "marks": [], "phases": [], "method": 1}
 
 
-def test_the_schema_allows_every_key_of_a_number():
-    assert set(Figure.__annotations__) <= set(SCHEMA["$defs"]["number"]["properties"])
+def test_the_schema_is_current():
+    assert results_schema.FILE.read_text(encoding="utf-8") == results_schema.text(), "run make format"
 
 
-def test_the_schema_allows_every_moment_of_a_profile():
-    capture = SCHEMA["$defs"]["profiles"]["properties"]["captures"]["items"]
-    assert set(MOMENTS) <= set(capture["properties"]["moment"]["enum"])
+def test_a_key_that_no_record_declares_is_found():
+    measurements = {
+        "create": {"rate": {"value": 1, "mean": 2}},
+        "rpcs": {"rows": [{"speed": 1}]},
+        "steps": {"a": {"b": 1}},
+    }
+    found = undeclared_keys(measurements, shape_of(Measurements), "m")
+    assert list(found) == ["m.create.rate.mean", "m.rpcs.rows[].speed"]
+
+
+def test_a_users_own_measurements_and_masked_counts_load(tmp_path):
+    stored = json.loads(STORED[0].read_bytes())
+    stored["measurements"] |= {"mine": {"time": {"value": 2, "unit": "s"}}, "steps": {"own": {"pages": 3}}}
+    stored["measurements"]["await"]["placement"] = {"worker-1": 3, "edge-token": 4}
+    (tmp_path / "results.json").write_text(json.dumps(stored), encoding="utf-8")
+    measurements = load(tmp_path / "results.json")["measurements"]
+    assert (measurements["mine"], measurements.steps) == (stored["measurements"]["mine"], {"own": {"pages": 3}})
+    assert measurements.await_.placement == {"worker-1": 3}

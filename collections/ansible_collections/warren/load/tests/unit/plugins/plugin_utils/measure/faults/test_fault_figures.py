@@ -11,7 +11,7 @@ from pathlib import Path
 import jsonschema
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.judge.measurement_schema import MEASUREMENTS
+from ansible_collections.warren.load.plugins.module_utils.judge.measurement_paths import nameable
 from ansible_collections.warren.load.plugins.module_utils.records.measurements.faults import (
     HostFault,
     ProbeResult,
@@ -183,9 +183,9 @@ def test_the_measurements_of_a_run_with_a_fault():
     assert found["faults"]["count"] == 2
     assert found["failover"]["was"] == "manager-2"
     for name in ("faults", "failover"):  # objectives can ask for all of it
-        shape: t.Any = MEASUREMENTS.of[name]
+        shape: t.Any = nameable().of[name]
         assert set(found[name]) <= set(shape.of)
-    rows_shape: t.Any = MEASUREMENTS.of["faults"]
+    rows_shape: t.Any = nameable().of["faults"]
     assert set(found["faults"]["faults"][0]) <= set(rows_shape.of["faults"].of.of)
     assert "failover" not in metrics(rows[:1], probe(), HOSTS, "gen")
     assert "failover" not in metrics(rows)
@@ -217,7 +217,7 @@ def test_what_a_lost_worker_cost():
     found = metrics(faults, probe(), HOSTS, "gen", recovered())
     assert found["faults"]["faults"][0]["end"] is None  # to be dead is not undone
     loss = found["loss"]
-    shape: t.Any = MEASUREMENTS.of["loss"]
+    shape: t.Any = nameable().of["loss"]
     assert set(loss) == set(shape.of) - {"cpu_shortage"}  # only a busy host adds that
     assert (loss["down"], loss["replaced"], loss["missing"], loss["placed_on_lost"]) == (1, 15, 0, 3)
     assert (loss["detection"]["value"], loss["detection"]["low"]) == (34.5, 33.5)

@@ -10,13 +10,8 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.warren.load.plugins.module_utils.judge.measurement_schema import (
-    MEASUREMENTS,
-    Each,
-    Fields,
-    Items,
-    Leaf,
-)
+from ansible_collections.warren.load.plugins.module_utils.judge.measurement_paths import Group, nameable
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import Each, Items, Leaf
 
 MODULES = {
     "create": "create",
@@ -43,7 +38,7 @@ def strangers(shape, value, path):
         return [text for entry in value for text in strangers(shape.of, entry, f"{path}[]")]
     if isinstance(shape, Each):
         return [text for name, entry in value.items() for text in strangers(shape.of, entry, f"{path}.{name}")]
-    assert isinstance(shape, Fields)
+    assert isinstance(shape, Group)
     found = [f"{path}.{name} is not known" for name in value if name not in shape.of]
     for name in value.keys() & shape.of.keys():
         found += strangers(shape.of[name], value[name], f"{path}.{name}")
@@ -59,16 +54,16 @@ def test_the_shape_knows_all_that_a_module_documents(phase):
         if "measurements" in returned
         else {name: entry["sample"] for name, entry in returned.items()}
     )
-    assert strangers(MEASUREMENTS.of[phase], sample, phase) == []
+    assert strangers(nameable().of[phase], sample, phase) == []
 
 
 @pytest.mark.parametrize("recorded", RECORDED, ids=lambda path: path.stem)
 def test_the_shape_knows_recorded_runs(recorded):
-    assert strangers(MEASUREMENTS, json.loads(recorded.read_text()), "measurements") == []
+    assert strangers(nameable(), json.loads(recorded.read_text()), "measurements") == []
 
 
 def test_strangers_are_noticed():
-    assert strangers(MEASUREMENTS, {"create": {"speed": 1}}, "m") == ["m.create.speed is not known"]
-    assert strangers(MEASUREMENTS, {"create": {"rate": {"value": 1, "unit": "ms"}}}, "m") == [
+    assert strangers(nameable(), {"create": {"speed": 1}}, "m") == ["m.create.speed is not known"]
+    assert strangers(nameable(), {"create": {"rate": {"value": 1, "unit": "ms"}}}, "m") == [
         "m.create.rate is in ms, not in 1/s"
     ]
