@@ -30,7 +30,7 @@ from ..plugin_utils.deploy import wheels
 from ..plugin_utils.display.wording import display_path
 from ..plugin_utils.plan.scenario_files import ScenarioError
 from ..plugin_utils.qualify import overall_verdict, part_namespaces, parts, scorecard
-from ..plugin_utils.qualify.part_results import no_cluster_came_up, read_part
+from ..plugin_utils.qualify.part_results import read_part, spoiled_parts
 from ..plugin_utils.report import junit
 from ..plugin_utils.report.model import Report
 from ..plugin_utils.report.reports import PAGE
@@ -227,10 +227,7 @@ class ActionModule(ControllerAction):
         }
         for name, isolation in isolations.items():
             part_vars[name] = {**part_vars[name], "warren_load_cluster": isolation.cluster}
-
-        def judge(attempt: Attempt) -> str:
-            return overall_verdict.outcome_text(read_part(series, attempt))
-
+        read = functools.cache(functools.partial(read_part, series))
         with _launcher(SCENARIO, series, cluster, display, children, {}) as launcher:
             if has_leftovers:
                 launcher.remove_left_nodes({})
@@ -240,11 +237,11 @@ class ActionModule(ControllerAction):
                 {},
                 dataclasses.replace(launcher, by_side=part_vars, isolations=isolations),
                 display.say,
-                is_decided=lambda: no_cluster_came_up([read_part(series, attempt) for attempt in series.attempts[:1]]),
-                judge=judge,
+                judge=lambda attempt: overall_verdict.outcome_text(read(attempt)),
                 verify=_verifier(children, SCENARIO, part_vars.__getitem__),
                 limit=parts.MAX_AT_ONCE if side_by_side else 1,
                 alone=parts.ALONE,
+                spoiled=lambda: spoiled_parts(list(map(read, series.attempts))),
             ).run()
         with reporting_damaged_results(series.folder):
             card = scorecard.report(series, plan)

@@ -122,6 +122,9 @@ class FakeHost:
     def files(self):
         return self
 
+    def get(self, path, dest):
+        dest.write_text(self.written.get(path, ""))
+
     def is_disk_full(self, path):
         return self.has_full_disk
 

@@ -60,7 +60,8 @@ class StepRecord(Record):
     changed: bool = ABSENT
     failed: bool = ABSENT
     skipped: bool = ABSENT
-    skipped_for: Text = ABSENT  # the id of the step that gave up on the containers that this one needs
+    skipped_for: Text = ABSENT  # the id of the step after which a miss was certain that would spoil this one
+    spoiled_by: str = ABSENT  # the objective of that miss, unless that step gave up on its containers
     unreachable: bool = ABSENT
 
     # From single phases.

@@ -138,10 +138,6 @@ class Await(Phase[AwaitResult]):
     def steady_since(self, measurements: AwaitResult) -> float | None:
         return measurements.last_running if measurements.settled else None
 
-    def reason_to_give_up(self, measurements: AwaitResult) -> str:
-        lost = measurements.lost
-        return f"Warren lost {pluralize(lost, 'acknowledged service')}" if lost else ""
-
     def estimate(self, options: StepOptions) -> Span:
         fixed_seconds = timing.MAX_START_SECONDS / timing.speed_up(options)
         past_estimate = timing.estimate_from_history(options, self.name, fixed_seconds)

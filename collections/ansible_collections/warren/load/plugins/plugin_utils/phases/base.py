@@ -166,10 +166,6 @@ class Phase(t.Generic[Result]):
         """
         return None
 
-    def reason_to_give_up(self, measurements: Result) -> str:
-        """Return a reason to skip the remaining steps if this step has already decided the verdict, or "" otherwise."""
-        return ""
-
     # Plan
 
     def estimate(self, options: StepOptions) -> Span | None:

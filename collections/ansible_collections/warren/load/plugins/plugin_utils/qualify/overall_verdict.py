@@ -18,12 +18,11 @@ from ..report.model import Problem
 from .failures import failures
 from .machine_needs import named
 from .part_problems import command_for, merged, of_part, with_one_command
-from .part_results import PartResult, no_cluster_came_up, read_part
+from .part_results import PartResult, no_cluster_came_up, read_part, spoiled_parts
 from .parts import POWER_CUT
 from .row_figures import outage_too_short
 from .scores import (
     FAILED,
-    NO_CLUSTER,
     NOT_TESTED,
     PASSED,
     RowState,
@@ -56,9 +55,9 @@ def judge(series: Series, plan: Qualification) -> OverallVerdict:
     in_plan_order = sorted(series.attempts, key=lambda attempt: series.position(attempt.side))
     parts = [read_part(series, attempt) for attempt in in_plan_order]
     parts = [_with_way_out(part, parts) if part.host_error else part for part in parts]
-    if no_cluster_came_up(parts):
-        for name in {part.name for part in plan.parts} - {part.name for part in parts}:
-            plan = plan.without(name, NO_CLUSTER)
+    unstarted = {part.name for part in plan.parts} - {part.name for part in parts}
+    for name, reason in spoiled_parts(parts).items():
+        plan = plan.without(name, reason) if name in unstarted else plan
     failed = failures(parts)
     rows = scores(plan, parts, failed)
     problems = [*merged(parts, failed), *_gaps(plan, parts, rows)]

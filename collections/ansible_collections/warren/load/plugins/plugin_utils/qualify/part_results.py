@@ -21,7 +21,7 @@ from ..results.loader import load
 from ..results.results_error import ResultsError
 from .excuses import Excused, excuse
 from .migration import migrate_part
-from .parts import HYBRID, SERVICES, WITH_CONTAINERS, WORKER
+from .parts import HYBRID, LOAD, NAMES, SERVICES, WITH_CONTAINERS, WITH_FAULT, WORKER
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
@@ -30,6 +30,8 @@ if t.TYPE_CHECKING:
     from ...module_utils.judge.model import Judgement, RunVerdict
     from ..results.model import Measurements, PhaseRow, Results
     from ..series.record import Attempt, Series
+
+NO_CLUSTER = "no cluster was ready for a load"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -129,3 +131,19 @@ def _host_error(document: Results) -> str:
 def no_cluster_came_up(parts: Sequence[PartResult]) -> bool:
     """Return whether further parts would only fail to start too. A failed worker says nothing about hollow ones."""
     return bool(parts) and all(part.never_came_up and part.name not in WITH_CONTAINERS for part in parts)
+
+
+def spoiled_parts(parts: Sequence[PartResult]) -> dict[str, str]:
+    """Return the parts that could only repeat a miss of the finished ``parts``, each with the reason.
+
+    A fault is injected only once the containers run. The parts with the build's own worker may fare otherwise, and so
+    may any part after a crash.
+    """
+    if no_cluster_came_up(parts):
+        return dict.fromkeys(NAMES, NO_CLUSTER)
+    for part in (part for part in parts if part.name in (LOAD, SERVICES)):
+        missed = {row["id"] for row in part.judgements if row["verdict"] == "fail"}
+        none_ran = part.measurements.await_.ever_running == 0
+        if none_ran and "containers-running" in missed and "process-stability" not in missed:
+            return dict.fromkeys(WITH_FAULT, f"no container ran in the part {part.name}")
+    return {}

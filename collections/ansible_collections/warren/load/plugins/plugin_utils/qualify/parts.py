@@ -51,6 +51,7 @@ RESTART = "restart"
 POWER_CUT = "power-cut"
 NAMES = (LOAD, SERVICES, WORKER, HYBRID, WORKER_LOSS, LEADER_LOSS, OUTAGE, RESTART, POWER_CUT)
 WITH_CONTAINERS = (WORKER, HYBRID)  # the parts that run real containers in the sandbox
+WITH_FAULT = (WORKER_LOSS, LEADER_LOSS, OUTAGE, RESTART, POWER_CUT)
 CHOSEN = "the chosen parts"  # the input of a series that has the value of `part`
 FILES = Path(COLLECTION, "roles/load/files")
 KINDS = str(FILES / "qualify/kinds/small.yml")

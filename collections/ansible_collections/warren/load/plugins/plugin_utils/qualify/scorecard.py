@@ -30,10 +30,10 @@ from . import part_warnings
 from .machine_needs import named
 from .overall_verdict import judge, outcome_text, untested_ids
 from .part_problems import of_part, with_one_command
-from .part_results import PartResult, no_cluster_came_up
+from .part_results import NO_CLUSTER, PartResult, no_cluster_came_up
 from .parts import LOAD, NAMES, WITH_CONTAINERS, WORKER
 from .rows import GUIDE, START
-from .scores import FAILED, KNOWN_DEFECT, NO_CLUSTER, NOT_TESTED, PASSED, RowState, Score, untested_defects
+from .scores import FAILED, KNOWN_DEFECT, NOT_TESTED, PASSED, RowState, Score, untested_defects
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

@@ -12,8 +12,9 @@ from ...module_utils.api import known_defects as known
 from ...module_utils.api.rollout_rpcs import UPDATE
 from ...module_utils.judge import cause_evidence, causes
 from ...module_utils.judge.conclusion import miss_text
+from ..report.wording import why_skipped
 from .excuses import Excused
-from .part_results import no_cluster_came_up
+from .part_results import NO_CLUSTER, no_cluster_came_up
 from .parts import LOAD, NAMES, SERVICES, Qualification
 from .row_figures import total
 from .rows import CHECKS, GUIDE, LEAKS, OTHERS, START, UPDATES, Guarantee, check_of_defect
@@ -31,7 +32,6 @@ PASSED: t.Final = "passed"
 FAILED: t.Final = "failed"
 KNOWN_DEFECT: t.Final = "known defect"
 NOT_TESTED: t.Final = "not tested"
-NO_CLUSTER = "no cluster was ready for a load"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -180,6 +180,8 @@ def _why_skipped(check: Guarantee, part: PartResult) -> str | None:
         is_needed = phase["name"] in check.steps or (
             part.name not in (LOAD, SERVICES) and check not in (OTHERS, *GUIDE)
         )
+        if is_needed and "spoiled_by" in phase:
+            return f"skipped, because {why_skipped(phase['skipped_for'], phase['spoiled_by'])}"
         if is_needed and "skipped_for" in phase:
             return f"skipped, because the step {phase['skipped_for']} did not get its containers"
         failed_so_far = [earlier["name"] for earlier in phases[: index + 1] if earlier["status"] == "failed"]

@@ -38,7 +38,7 @@ from .banner import problem_lines
 from .banner import render as render_lines
 from .content import run_problems
 from .model import CaseState, JUnitCase, Problem, Suite
-from .wording import audit_text, sentence
+from .wording import audit_text, sentence, why_skipped
 
 try:
     from junit_xml import TestCase, TestSuite
@@ -193,7 +193,7 @@ def document_cases(document: Results, folder: str = "") -> list[JUnitCase]:
         state = _STATE_OF_PHASE.get(str(phase.get("status")), "skipped")
         message = str(phase.get("error") or "") or ("the phase was not reached" if state == "skipped" else "")
         if state == "skipped" and "skipped_for" in phase:
-            message = f"{phase['skipped_for']} gave up on the containers that it needs"
+            message = why_skipped(phase["skipped_for"], phase.get("spoiled_by", ""))
         cases.append(
             JUnitCase(
                 PHASES,

@@ -142,10 +142,12 @@ def _skipped_steps(group: CauseGroup, document: Results) -> Iterator[str]:
     gave_up = {finding.phase for finding in group.findings} | {row.get("step") for row in group.rows}
     if "replicas-missing" in map(cause_evidence.objective_id, group.rows):
         gave_up |= {phase.get("skipped_for") for phase in document["run"]["phases"]}
-    if names := [
-        phase["name"] for phase in document["run"]["phases"] if phase.get("skipped_for", False) in gave_up - {None, ""}
-    ]:
+    skipped = [phase for phase in document["run"]["phases"] if phase.get("skipped_for")]
+    if names := [phase["name"] for phase in skipped if phase["skipped_for"] in gave_up and "spoiled_by" not in phase]:
         yield f"Skipped, because they need those containers: {', '.join(names)}."
+    missed = {row["id"] for row in group.rows}
+    if names := [phase["name"] for phase in skipped if phase.get("spoiled_by") in missed]:
+        yield f"Skipped, because this would have spoiled them: {', '.join(names)}."
 
 
 def _describe_relapse(group: CauseGroup, document: Results) -> Problem:

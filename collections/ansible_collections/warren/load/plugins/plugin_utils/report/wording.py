@@ -289,3 +289,8 @@ def _dimension(unit: str) -> str:
         return dimension(unit)
     except KeyError:
         return ""
+
+
+def why_skipped(step: str, spoiled_by: str) -> str:
+    """Say why a step was skipped after ``step``. ``spoiled_by`` is the objective that the run had missed, if any."""
+    return f"the run had already missed {spoiled_by}" if spoiled_by else f"{step} gave up on the containers that it needs"

@@ -57,8 +57,9 @@ class PhaseRow(t.TypedDict):
     error: t.NotRequired[str | None]
     family: t.NotRequired[t.Annotated[str, Doc("Of a failed phase: the family of the objectives that it misses.")]]
     retries: t.NotRequired[t.Annotated[dict[str, int], Doc("The number of retried calls, by error message.")]]
-    skipped_for: t.NotRequired[
-        t.Annotated[str, Doc("Of a skipped step: the step that gave up on the containers that it needs.")]
+    skipped_for: t.NotRequired[t.Annotated[str, Doc("Of a skipped step: the step after which a miss was certain.")]]
+    spoiled_by: t.NotRequired[
+        t.Annotated[str, Doc("The objective of that miss, unless that step gave up on its containers.")]
     ]
 
 

@@ -116,6 +116,7 @@ class Driver:
     ``judge`` returns the outcome to announce for a run, if that is not the run's own verdict.
     ``verify`` returns an error if a run is not the one that was planned. Its results are then not used.
     Up to ``limit`` parts are in flight at a time, but those in ``alone`` never beside another.
+    The parts that ``spoiled`` returns are not started.
     """
 
     series: Series
@@ -128,6 +129,7 @@ class Driver:
     verify: Callable[[RunSpec, Results], str] | None = None
     limit: int = 1
     alone: Collection[str] = ()
+    spoiled: Callable[[], Collection[str]] = tuple
     _in_flight: dict[SeriesProgress, _InFlight] = dataclasses.field(default_factory=dict, init=False)
 
     def run(self) -> str:
@@ -170,6 +172,8 @@ class Driver:
         running, pending = {progress.side for progress in self._in_flight}, self.series.pending()
         if len(running) >= self.limit or not running.isdisjoint(self.alone) or not pending or self.is_decided():
             return []
+        spoiled = self.spoiled()
+        pending = [side for side in pending if side not in spoiled]
         if running:
             pending = [side for side in pending if side not in running and side not in self.alone]
         return pending[: self.series.at_once]

@@ -431,8 +431,8 @@ Latency:
     plugin_options: [modules/latency.concurrency]
   give_up:
     description: >-
-      Whether to stop measuring latency once a fifth of the calls have failed, and to skip the steps that need containers which did not
-      start. More of either could not change the verdict.
+      Whether to stop measuring latency once a fifth of the calls have failed, and to skip the steps that a certain miss would
+      spoil. More of either could not change the verdict.
     type: boolean
     default: true
     incidental: true

@@ -314,6 +314,8 @@ def _status_rows(
         for record in results.get(name, []):
             if "skipped_for" in record:
                 row["skipped_for"] = record["skipped_for"]
+            if record.spoiled_by:
+                row["spoiled_by"] = record.spoiled_by
         if result.get("retries"):
             row["retries"] = result["retries"]
         rows.append(row)

@@ -18,7 +18,7 @@ from ...explain.families.owed import enforce
 from ...measure import defects, log_errors
 from ...measure.containers.failed_starts import leading_objective
 from ...measure.processes import cpu_shortage
-from ...results.model import Measurements, Outcome, Owed, Results, RunJudgement
+from ...results.model import Measurements, Outcome, Owed, PhaseRow, Results, RunJudgement
 from .fold import Recorded
 
 
@@ -104,12 +104,15 @@ def _unexplained_phases(outcome: Outcome, judgements: Sequence[Judgement]) -> li
     # If a phase timed out for lack of CPU, its objective is already marked invalid, so do not report an error too.
     invalid_families = {causes.family(entry) for entry in judgements if entry["verdict"] == "invalid"}
     starved_phases = cpu_shortage.shortages_by_phase(outcome["measurements"])
-    return [
-        str(phase.get("name"))
-        for phase in outcome["phases"]
-        if phase.get("status") == "failed"
-        and not (phase.get("name") in starved_phases and causes.phase_family(phase) in invalid_families)
-    ]
+    missed = {entry["id"] for entry in judgements if entry["verdict"] in ("fail", "invalid")}
+
+    def is_error(phase: PhaseRow) -> bool:
+        if "spoiled_by" in phase:  # a step must not be left out for a miss that the run does not have
+            return phase["spoiled_by"] not in missed
+        was_starved = phase.get("name") in starved_phases and causes.phase_family(phase) in invalid_families
+        return phase.get("status") == "failed" and not was_starved
+
+    return [str(phase.get("name")) for phase in outcome["phases"] if is_error(phase)]
 
 
 def _deciding(judgements: Sequence[Judgement]) -> list[Judgement]:

@@ -22,6 +22,8 @@ from ansible.errors import AnsibleError
 
 from ....module_utils.node.containers.containerd import describe_progress
 from ....module_utils.records.journal import BEGINS, ENDED
+from ....module_utils.records.record import ABSENT
+from ....module_utils.records.step import StepRecord
 from ....module_utils.stats.summaries import number
 from ....module_utils.text.units import UNITS
 from ...ansible_glue.variables import COMPANIONS, SHARERS, STANDBY
@@ -29,11 +31,12 @@ from ...display.host_names import folded
 from ...phases import TASKS, phase_of
 from ...phases.audit_writes import WriteCheck
 from ...phases.step import Step
+from ...report.wording import why_skipped
 from .. import abort, service_values
 from ..run import Run
 from ..stage_host import StageError, StageHost, require_success
 from ..state import Lifetime, Result
-from . import after_power_cut, capture_requests, faults, lost_hosts
+from . import after_power_cut, capture_requests, certain_misses, faults, lost_hosts
 from .lanes import MAIN, Lanes
 from .relay import FirstGeneratorRelay
 from .watch import sockets_on
@@ -131,10 +134,6 @@ def start(run: Run, host: StageHost, step: Step) -> Result:
         result = keep_result(run, step, result)
         if bed_failure := result.get("audit", {}).get("test_bed"):
             raise StageError(f"The run was ended, because {bed_failure['failure']}.")
-        phase = phase_of(step)
-        reason = phase.reason_to_give_up(phase.result_of(result.get("measurements")))
-        if reason and run.settings["give_up"]:
-            raise StageError(f"{reason}, so the remaining steps were skipped (warren_load_give_up=false runs them).")
         return result
 
 
@@ -172,7 +171,7 @@ def _begin(run: Run, host: StageHost, step: Step) -> bool:
     if run.errors and abort.is_aborted(run):
         return False
     abort.require_running(run)
-    if _skip_without_containers(run, host, step):
+    if _skip_if_spoiled(run, host, step):
         lanes.signal(f"{step['key']}.begun")  # the steps beside it wait for that
         return False
     lanes.busy_for(run.deadline(step))
@@ -181,31 +180,19 @@ def _begin(run: Run, host: StageHost, step: Step) -> bool:
     return True
 
 
-def _skip_without_containers(run: Run, host: StageHost, step: Step) -> bool:
-    """Skip a step and those beside it, if one needs the running containers that an earlier step gave up on."""
+def _skip_if_spoiled(run: Run, host: StageHost, step: Step) -> bool:
+    """Skip a step and those beside it, if a miss that is already certain would spoil one of them."""
     if step["beside"]:
         return "skipped_for" in run.state.records.get(step["key"], {})
     group = [step, *map(run.schedule.step, step["companions"])]
-    if not (run.settings["give_up"] and any(phase_of(member).needs_running(member) for member in group)):
+    miss = certain_misses.spoiling(run, host, group)
+    if miss is None:
         return False
-    culprit = _step_that_gave_up(run)
-    if culprit is None:
-        return False
+    skipped = StepRecord(skipped_for=miss.step, spoiled_by=miss.objective or ABSENT)
     for member in group:
-        run.state.records[member["key"]] = {"step": member["id"], "skipped_for": culprit["id"]}
-    host.say(f"{step['id']:<10} skipped, because {culprit['id']} gave up on the containers that it needs")
+        run.state.records[member["key"]] = {"step": member["id"], **skipped}
+    host.say(f"{step['id']:<10} skipped, because {why_skipped(miss.step, miss.objective)}")
     return True
-
-
-def _step_that_gave_up(run: Run) -> Step | None:
-    """Return the last step that waited for containers, if it gave up."""
-    for step in reversed(run.schedule.steps):
-        measurements = run.state.records.get(step["key"], {}).get("measurements")
-        phase = phase_of(step)
-        gave_up = None if measurements is None else phase.gave_up(phase.result_of(measurements))
-        if gave_up is not None:
-            return step if gave_up else None
-    return None
 
 
 def _run_module(run: Run, host: StageHost, step: Step, module_arguments: dict[str, object]) -> Result:

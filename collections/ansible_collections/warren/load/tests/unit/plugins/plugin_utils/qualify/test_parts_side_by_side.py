@@ -70,6 +70,16 @@ def test_a_limit_of_one_runs_the_plan_in_turn_with_the_same_seeds_and_logs(tmp_p
     assert (started[0] == started[1], started[0]["outage"]) == (True, [11, "05-outage.log"])
 
 
+def test_a_spoiled_part_does_not_start(tmp_path, monkeypatch):
+    runner = TimedParts(tmp_path, monkeypatch)
+
+    def spoiled():
+        return parts.WITH_FAULT if runner.series.attempts else ()
+
+    assert driver.Driver(runner.series, {}, runner, print, limit=4, alone=parts.ALONE, spoiled=spoiled).run() == ""
+    assert [side for side, *_rest in runner.started] == ["load", "services"]
+
+
 def test_a_part_starts_when_a_place_is_free(tmp_path, monkeypatch):
     starts = TimedParts(tmp_path, monkeypatch).run(2)
     assert [starts[name] for name in WAITING] == [100, 100, 210, 220]

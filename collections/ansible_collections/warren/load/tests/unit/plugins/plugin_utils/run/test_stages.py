@@ -458,17 +458,6 @@ def test_a_failed_listing_around_a_task_file_warns_unless_a_rollout_runs_beside_
     assert ["excuses no change" in text for text in tasks.host.warnings] == ([True] if warns else [])
 
 
-@pytest.mark.parametrize("give_up", [True, False])
-def test_a_hopeless_step_ends_the_run_unless_told_otherwise(run, monkeypatch, give_up):
-    tasks = Tasks(run(MODULES, give_up=give_up))
-    monkeypatch.setattr(
-        type(steps.phase_of(tasks.run().schedule.step("create"))), "reason_to_give_up", lambda *_given: "No use"
-    )
-    error = tasks.load_test().broken.get("create", "")
-    assert error.startswith("No use, so the remaining steps were skipped") == give_up
-    assert bool(tasks.host.called("await_containers")) != give_up
-
-
 def test_a_step_is_skipped_if_its_main_step_never_begins(run):
     tasks = Tasks(run("steps: [{phase: create}, {phase: hold}, {phase: latency, beside: hold}]"))
     step = tasks.run().schedule.step("latency")

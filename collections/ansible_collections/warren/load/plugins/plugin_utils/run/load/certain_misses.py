@@ -1,0 +1,128 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find a miss that is already certain, and that would spoil a later step."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import functools
+import math
+import tempfile
+import typing as t
+from collections.abc import Callable, Sequence
+from pathlib import Path
+
+from ansible.errors import AnsibleError
+
+from ....module_utils.generator.checks import invariants
+from ....module_utils.node.processes import identity
+from ....module_utils.node.state.state_folder import StateFolderError
+from ....module_utils.records import journal
+from ....module_utils.records.events import Event, NodesChanged
+from ....module_utils.records.figures import Figure
+from ....module_utils.records.measurements.checks import LostWorkers, RunInvariants
+from ....module_utils.records.measurements.resources import Resources
+from ....module_utils.records.measurements.services import AwaitResult
+from ....module_utils.records.measurements.tree import Measurements
+from ....module_utils.records.shapes import load
+from ...phases import phase_of
+from ...phases.await_containers import Await
+from ...phases.step import Step
+from ..end.collected_measurements import CollectedMeasurements
+from ..run import Run
+from ..stage_host import StageHost
+
+
+class CertainMiss(t.NamedTuple):
+    step: str  # the id of the step by whose end it was certain
+    objective: str = ""  # "" if that step gave up on its containers
+
+
+class _Progress:
+    """What the run has seen before its next step. Each count can only grow until the run is judged."""
+
+    def __init__(self, run: Run, host: StageHost) -> None:
+        self._run, self._host = run, host
+        self._records = CollectedMeasurements(run).step_records
+        self.steps = [step for step in run.schedule.steps if self._measured(step) is not None]
+
+    def _measured(self, step: Step) -> dict[str, object] | None:
+        return self._records[step["key"]].measurements if step["key"] in self._records else None
+
+    def step_that_gave_up(self) -> Step | None:
+        """Return the last step that waited for containers, if it gave up."""
+        for step in reversed(self.steps):
+            phase = phase_of(step)
+            if (gave_up := phase.gave_up(phase.result_of(self._measured(step)))) is not None:
+                return step if gave_up else None
+        return None
+
+    def crashes(self) -> Measurements:
+        """Count the nodes on the controller that have ended. Those on other hosts show only through Warren."""
+        settings = self._run.settings
+        is_visible = settings["ours"] and settings["local"] and not self._run.state.faults
+        samplers = [sampler for sampler in settings["samplers"] if is_visible and sampler["host"] == self._run.host]
+        nodes = [process for sampler in samplers for process in sampler["processes"] if process["kind"] != "other"]
+        ended = sum(_has_ended(node["pid_file"]) for node in nodes if "pid_file" in node)
+        return Measurements(resources=Resources(ended=Figure(value=ended)))
+
+    def lost_writes(self) -> Measurements:
+        waits = (load(AwaitResult, self._measured(step)) for step in self.steps if step["phase"] == Await.name)
+        lost = max((wait.lost or 0 for wait in waits), default=0)
+        return Measurements(invariants=RunInvariants(writes_lost=Figure(value=lost)))
+
+    def lost_workers(self) -> Measurements:
+        changes = (event.to for event in self._events if isinstance(event, NodesChanged))
+        status = {node: status for change in changes for node, status in change.items()}
+        required = [] if self._run.fault else CollectedMeasurements(self._run).required_workers()
+        return Measurements(workers=LostWorkers(lost=sum(status.get(name) == "down" for name in required)))
+
+    def extra_containers(self) -> Measurements:
+        extra = invariants.check(self._events, {}, math.inf).containers_extra
+        return Measurements(invariants=RunInvariants(containers_changed=Figure(value=extra)))
+
+    @functools.cached_property
+    def _events(self) -> list[Event]:
+        """The journal so far. If it cannot be fetched, the next step reports what is wrong with the generator."""
+        with contextlib.suppress(AnsibleError, OSError), tempfile.TemporaryDirectory() as folder:
+            self._host.files().get(f"{self._run.work_dir}/journal.jsonl", Path(folder, "journal"))
+            return list(journal.read(Path(folder, "journal")))
+        return []
+
+
+def _has_ended(pid_file: str) -> bool:
+    with contextlib.suppress(StateFolderError):
+        record = identity.read_record(pid_file)
+        return record is not None and not record.is_running
+    return False
+
+
+def _needs_running(step: Step) -> bool:
+    return phase_of(step).needs_running(step)
+
+
+# By objective: what is known of its value, and which steps its miss spoils.
+_SPOILERS: dict[str, tuple[Callable[[_Progress], Measurements], Callable[[Step], bool]]] = {
+    "process-stability": (_Progress.crashes, lambda _step: True),
+    "writes-applied": (_Progress.lost_writes, lambda _step: True),
+    "workers-kept": (_Progress.lost_workers, _needs_running),
+    "containers-stable": (_Progress.extra_containers, lambda step: phase_of(step).exclusive),
+}
+
+
+def spoiling(run: Run, host: StageHost, group: Sequence[Step]) -> CertainMiss | None:
+    """Return a certain miss that would spoil one of the steps in ``group``, which run at the same time."""
+    progress = _Progress(run, host)
+    if not (run.settings["give_up"] and progress.steps) or any(step["after_failure"] for step in group):
+        return None
+    if any(map(_needs_running, group)) and (culprit := progress.step_that_gave_up()):
+        return CertainMiss(culprit["id"])
+    objectives = run.select_objectives()
+    for name, (measure, spoils) in _SPOILERS.items():
+        rows = [row for row in objectives.rows if row.id == name and any(map(spoils, group))]
+        judgements = dataclasses.replace(objectives, rows=rows).judge(measure(progress), {}) if rows else []
+        if any(judgement["verdict"] == "fail" for judgement in judgements):
+            return CertainMiss(progress.steps[-1]["id"], name)
+    return None
