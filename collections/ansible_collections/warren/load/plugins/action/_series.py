@@ -16,7 +16,6 @@ from pathlib import Path
 
 from ansible import context
 
-from ..module_utils.records.measurement import text_at
 from ..module_utils.text.units import all_of, pluralize
 from ..plugin_utils.actions import nested
 from ..plugin_utils.actions.argument_specs import documented_spec
@@ -39,6 +38,7 @@ from ..plugin_utils.results import sudo_owner
 from ..plugin_utils.results.results_error import ResultsError, reporting_damaged_results
 from ..plugin_utils.results.run_folders import write
 from ..plugin_utils.run import cluster_lookup
+from ..plugin_utils.run.state import Result
 from ..plugin_utils.series import launch, method, request
 from ..plugin_utils.series.children import SCENARIO, Children, planned_variables
 from ..plugin_utils.series.display import SeriesDisplay
@@ -55,10 +55,9 @@ from ..plugin_utils.series.record import (
     SEQUENTIAL,
     SIDE_BY_SIDE,
     SIDES,
-    Attempt,
     Series,
 )
-from ..plugin_utils.series.round_host import Result, RoundHost, install_libraries
+from ..plugin_utils.series.round_host import RoundHost, install_libraries
 from ..plugin_utils.series.round_runner import DEFAULTS, TRACES, Rounds
 from ..plugin_utils.series.side_by_side import SideBySide, has_pending_rounds
 from ..plugin_utils.settings.declarations import PREFIX
@@ -131,7 +130,7 @@ class ActionModule(ControllerAction):
         playbook, variables = request.resolve_playbook(given.playbook, cluster)
         series = self._open_series(cluster, given, playbook, variables, task_vars)
         display = SeriesDisplay(given.kind)
-        load = text_at(variables, "warren_load_scenario_file") or cluster["scenario_file"] or playbook
+        load = str(variables.get("warren_load_scenario_file") or cluster["scenario_file"] or playbook)
         setup = self._derive_setup(cluster, programs, task_vars)
         variables |= setup.manager_limit
         obstacles = _choose_method(series, cluster, given, setup, has_leftovers=has_leftovers)
@@ -283,12 +282,12 @@ def _parse_options(options: dict[str, object], extra_vars: dict[str, object]) ->
     runs = request.parse_runs(options["runs"])
     threshold = gate.parse_threshold(options["threshold"])
     programs = {
-        side: request.SideProgram(f"{side}_binary", text_at(options, f"{side}_binary"), options[f"{side}_sha256"])
+        side: request.SideProgram(f"{side}_binary", str(options[f"{side}_binary"] or ""), options[f"{side}_sha256"])
         for side in filter(None, SIDES[kind])
     }
     return _Options(
         kind=kind,
-        playbook=text_at(options, "playbook"),
+        playbook=str(options["playbook"] or ""),
         only_parts=only_parts,
         runs=runs,
         threshold=threshold,

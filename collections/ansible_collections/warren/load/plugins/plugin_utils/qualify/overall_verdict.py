@@ -11,10 +11,10 @@ import typing as t
 from ...module_utils.api.known_defects import DEFECTS, MANAGER_OUTAGE
 from ...module_utils.judge.conclusion import decide, worst_first
 from ...module_utils.judge.model import RunVerdict
-from ...module_utils.records.measurement import text_at
 from ...module_utils.text.units import all_of, pluralize
 from ..measure.faults.write_check import met_deletes
 from ..report.model import Problem
+from ..results.model import program_of
 from .failures import failures
 from .machine_needs import named
 from .part_problems import command_for, merged, of_part, with_one_command
@@ -100,7 +100,7 @@ def _gaps(plan: Qualification, parts: Sequence[PartResult], rows: Sequence[Score
         if part in green_parts:
             title = f"The defect {defect} is listed as fixed, but was not tested: {note}."
             yield of_part(Problem("not judged", title, effects=[f"See {DEFECTS[defect].reference}."]), part)
-    if len({text_at(part.run.document, "environment.program.sha256") for part in parts if part.run} - {""}) > 1:
+    if len({program_of(part.run.document).get("sha256") for part in parts if part.run} - {None, ""}) > 1:
         yield Problem("error", "The program changed between the parts.", advice="Run again, and leave its file alone.")
 
 

@@ -10,7 +10,7 @@ import typing as t
 
 from ...module_utils.judge.cause_table import NO_LIMITS
 from ...module_utils.judge.rows import ObjectiveError
-from ...module_utils.records.measurement import text_at, tree_at
+from ...module_utils.records.measurements.tree import Measurements
 from ..ansible_glue import shell
 from ..display.wording import display_path
 from ..measure.processes.kept import managers
@@ -28,7 +28,7 @@ if t.TYPE_CHECKING:
     from pathlib import Path
 
     from ...module_utils.judge.model import Judgement, RunVerdict
-    from ..results.model import Measurements, PhaseRow, Results
+    from ..results.model import PhaseRow, Results
     from ..series.record import Attempt, Series
 
 NO_CLUSTER = "no cluster was ready for a load"
@@ -56,7 +56,7 @@ class PartResult:
 
     @property
     def measurements(self) -> Measurements:
-        return self.run.document["measurements"] if self.run else {}
+        return self.run.document["measurements"] if self.run else Measurements()
 
     @property
     def phases(self) -> list[PhaseRow]:
@@ -123,9 +123,9 @@ def _can_show_leaks(document: Results) -> bool:
 def _host_error(document: Results) -> str:
     if document["judgement"]["verdict"] not in ("error", "invalid"):
         return ""
-    if bed_failure := tree_at(document, "audit.test_bed"):
-        return text_at(bed_failure, "failure") if bed_failure["kind"] == NO_LIMITS else ""
-    return text_at(document, "measurements.container_trial.error")
+    if bed_failure := document["audit"].test_bed:
+        return bed_failure.failure if bed_failure.kind == NO_LIMITS else ""
+    return document["measurements"].container_trial.error or ""
 
 
 def no_cluster_came_up(parts: Sequence[PartResult]) -> bool:

@@ -14,7 +14,6 @@ import typing as t
 from ...module_utils.api import known_defects as known
 from ...module_utils.api.timers import METRICS_TICK, SCHEDULER_TICK
 from ...module_utils.generator.phases.await_containers import DECODE_SECONDS
-from ...module_utils.records.measurement import count_at, text_at, texts_at, tree_at, value_at
 from ..explain.findings.evidence import BUSY, Finding
 from ..report.content import is_quoted, run_warnings
 
@@ -64,9 +63,9 @@ def _kind(warning: Finding) -> tuple[str, ...]:
 
 def _assumed_defects(documents: Sequence[Results]) -> set[str]:
     """Return the known defects that a part saw or that no part could test, except those listed as fixed."""
-    fixed = {defect for document in documents for defect in texts_at(document, "run.fixed")}
-    sightings = [tree_at(document, "measurements.defects") for document in documents]
-    states = {defect: {text_at(by_defect.get(defect), "state") for by_defect in sightings} for defect in known.DEFECTS}
+    fixed = {defect for document in documents for defect in document["run"].get("fixed", ())}
+    sightings = [document["measurements"].defects for document in documents]
+    states = {defect: {rows[defect].state for rows in sightings if defect in rows} for defect in known.DEFECTS}
     assumed = {defect for defect, observed in states.items() if known.SEEN in observed or known.ABSENT not in observed}
     return assumed - fixed
 
@@ -85,7 +84,7 @@ def _should_show(document: Results, assumed: set[str], finding: Finding) -> bool
 def _stall_fits_a_scan(document: Results) -> bool:
     """Return whether the scheduler or the metrics collector may stall the calls by decoding all containers."""
     measurements = document["measurements"]
-    period, length = (value_at(measurements, f"latency.stalls.{name}") or 0.0 for name in ("period", "length"))
-    records = (count_at(measurements, "create.services") or 0) * (count_at(measurements, "await.expected") or 0)
+    period, length = measurements.latency.stalls.period or 0.0, measurements.latency.stalls.length or 0.0
+    records = (measurements.create.services or 0) * (measurements.await_.expected or 0)
     on_a_timer = any(abs(period - tick) < 0.03 * tick for tick in (SCHEDULER_TICK, METRICS_TICK))
     return on_a_timer and length <= MAX_SCAN_FACTOR * records * DECODE_SECONDS

@@ -8,7 +8,8 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils.api.known_defects import ABSENT, LOST_UPDATES
-from ...module_utils.records.measurement import count_at, counts_at, rows_at, text_at, tree_at, value_at
+from ...module_utils.records.measurement import value_of
+from ...module_utils.records.measurements.tree import Measurements
 from ...module_utils.text.units import number, pluralize
 from ..measure.containers.rollouts import rollouts
 from ..measure.faults.write_check import met_deletes
@@ -16,19 +17,19 @@ from ..measure.processes import kept
 from .parts import LOAD, OUTAGE, SERVICES, WORKER_LOSS
 
 if t.TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from ..results.model import Measurements
+    from collections.abc import Callable, Iterable, Mapping, Sequence
 
     Runs = Sequence[Measurements]
 
-
-def total(runs: Runs, *paths: str) -> int:
-    return sum(count_at(run, path) or 0 for run in runs for path in paths)
+T = t.TypeVar("T")
 
 
-def _seconds(run: Measurements, path: str) -> str | None:
-    seconds = value_at(run, path)
+def total(items: Iterable[T], *counts: Callable[[T], float | None]) -> int:
+    """Return the sum of the counts that were measured."""
+    return sum(int(count(item) or 0) for item in items for count in counts)
+
+
+def _seconds(seconds: float | None) -> str | None:
     if seconds is None:
         return None
     return f"{seconds:.0f} s" if seconds >= 10 else f"{number(round(seconds, 1))} s"
@@ -38,91 +39,129 @@ def clusters(runs: Runs) -> str:
     return f"{pluralize(sum('create' in run for run in runs), 'cluster')} came up"
 
 
+def checked(runs: Runs) -> int:
+    return total(runs, lambda run: run.replies.checked)
+
+
 def replies(runs: Runs) -> str:
-    return f"{total(runs, 'replies.checked')} checked, {total(runs, 'replies.wrong')} wrong"
+    return f"{checked(runs)} checked, {_wrong_replies(runs)} wrong"
+
+
+def _wrong_replies(runs: Runs) -> int:
+    return total(runs, lambda run: run.replies.wrong.value)
 
 
 def races(runs: Runs) -> str:
-    pairs = total(runs, "defect_signs.races.updates", "defect_signs.races.deletes")
-    return f"{total(runs, 'defect_signs.races.lost')} of {pluralize(pairs, 'pair')} lost a write"
+    checks = [run.defect_signs.races for run in runs]
+    pairs = total(checks, lambda check: check.updates, lambda check: check.deletes)
+    return f"{total(checks, lambda check: check.lost)} of {pluralize(pairs, 'pair')} lost a write"
 
 
 def too_few_races(by_part: Mapping[str, Measurements]) -> str:
     runs = [by_part[part] for part in (LOAD, SERVICES) if part in by_part]
-    if any(text_at(run, f"defects.{LOST_UPDATES.id}.state") == ABSENT for run in runs):
+    if any(run.defects[LOST_UPDATES.id].state == ABSENT for run in runs if LOST_UPDATES.id in run.defects):
         return ""
-    return "other replies were wrong" if total(runs, "replies.wrong") else "too few pairs of writes were checked"
+    return "other replies were wrong" if _wrong_replies(runs) else "too few pairs of writes were checked"
+
+
+def running(runs: Runs) -> int:
+    return total(runs, lambda run: run.await_.running)
+
+
+def _changed(runs: Runs) -> int:
+    return total(runs, lambda run: run.invariants.containers_changed.value)
 
 
 def replicas(runs: Runs) -> str:
-    expected = total(runs, "await.expected")
-    ran = f"{min(total(runs, 'await.running'), expected)} of {expected} ran"
-    return f"{ran}, {total(runs, 'invariants.containers_changed')} replaced or extra"
+    expected = total(runs, lambda run: run.await_.expected)
+    return f"{min(running(runs), expected)} of {expected} ran, {_changed(runs)} replaced or extra"
 
 
 def scale(runs: Runs) -> str | None:
     steps = [step for step in rollouts(runs[0]).values() if "images" not in step]
     if not steps:
         return None
-    slowest = max(steps, key=lambda step: value_at(step, "time") or 0.0)
-    return f"{pluralize(len(steps), 'resize')}, each within {_seconds(slowest, 'time')}"
+    slowest = max(steps, key=lambda step: step.time.value or 0.0)
+    return f"{pluralize(len(steps), 'resize')}, each within {_seconds(slowest.time.value)}"
+
+
+def updated(runs: Runs) -> int:
+    return total(runs, lambda run: run.rolling_update.updated)
 
 
 def update(runs: Runs) -> str | None:
-    step = tree_at(runs[0], "rolling_update")
+    step = runs[0].rolling_update
     if not step:
         return None
-    down = f"{total([step], 'services_down')} of {pluralize(total([step], 'services'), 'service')} had downtime"
-    if unconverged := total([step], "unconverged"):
-        down = f"then gave up on {pluralize(unconverged, 'service')}; {down}"
-    return f"{step['updated']} replaced in {_seconds(step, 'time')}, {down}"
+    down = f"{step.services_down.value or 0:.0f} of {pluralize(step.services or 0, 'service')} had downtime"
+    if step.unconverged:
+        down = f"then gave up on {pluralize(step.unconverged, 'service')}; {down}"
+    return f"{step.updated} replaced in {_seconds(step.time.value)}, {down}"
+
+
+def deleted(runs: Runs) -> int:
+    return total(runs, lambda run: run.cleanup.services_deleted, lambda run: run.delete.deleted)
 
 
 def deletes(runs: Runs) -> str:
-    deleted = total(runs, "cleanup.services_deleted", "delete.deleted")
-    left_behind = [count for run in runs if (count := count_at(run, "cleanup.containers_left_behind")) is not None]
+    left_behind = [count for run in runs if (count := run.cleanup.containers_left_behind) is not None]
     stayed = f", {pluralize(sum(left_behind), 'container record')} stayed" if left_behind else ""
-    return f"{pluralize(deleted, 'service')} deleted{stayed}"
+    return f"{pluralize(deleted(runs), 'service')} deleted{stayed}"
+
+
+def killed(runs: Runs) -> int:
+    return total(runs, lambda run: run.kill_containers.killed)
+
+
+def exits_seen(runs: Runs) -> int:
+    return total(runs, lambda run: run.kill_containers.reported)
+
+
+def stopped(runs: Runs) -> int:
+    return total(runs, lambda run: run.retired.observed)
 
 
 def dead_containers(runs: Runs) -> str | None:
-    seconds = _seconds(runs[0], "kill_containers.time")
-    return seconds and f"{total(runs, 'kill_containers.killed')} ended, replaced within {seconds}"
+    seconds = _seconds(runs[0].kill_containers.time.value)
+    return seconds and f"{killed(runs)} ended, replaced within {seconds}"
 
 
 def life_cycle(runs: Runs) -> str:
-    started, stopped = total(runs, "await.running"), total(runs, "retired.observed")
-    exits = f"{total(runs, 'kill_containers.reported')} of {pluralize(total(runs, 'kill_containers.killed'), 'exit')}"
-    return f"started {started}, stopped {stopped}, {exits} seen with the right state"
+    exits = f"{exits_seen(runs)} of {pluralize(killed(runs), 'exit')}"
+    return f"started {running(runs)}, stopped {stopped(runs)}, {exits} seen with the right state"
 
 
 def real_worker(runs: Runs) -> str:
-    if reported := total(runs, "unstartable.reported"):
+    if reported := total(runs, lambda run: run.unstartable.reported):
         return f"{life_cycle(runs)}, {pluralize(reported, 'failed start')} reported"
     return f"{life_cycle(runs)}; failed starts not tested"
 
 
 def worker_memory(runs: Runs) -> str | None:
-    placed = max(counts_at(runs[0], "await.placement").values(), default=0)
-    running = count_at(runs[0], "await.running")
-    if not placed or running is None:
+    wait = runs[0].await_
+    placed = max(wait.placement.values(), default=0)
+    if not placed or wait.running is None:
         return None
-    return f"with {pluralize(min(placed, running), 'container')}"
+    return f"with {pluralize(min(placed, wait.running), 'container')}"
+
+
+def moved(runs: Runs) -> int:
+    return total(runs, lambda run: run.loss.replaced)
 
 
 def worker_loss(runs: Runs) -> str | None:
-    seconds = _seconds(runs[0], "loss.restored")
-    return seconds and f"{pluralize(total(runs, 'loss.replaced'), 'container')} moved in {seconds}"
+    seconds = _seconds(runs[0].loss.restored.value)
+    return seconds and f"{pluralize(moved(runs), 'container')} moved in {seconds}"
 
 
 def leader_loss(runs: Runs) -> str | None:
-    seconds = _seconds(runs[0], "failover.election")
+    seconds = _seconds(runs[0].failover.election.value)
     return seconds and f"new leader after {seconds}, {_replaced(runs)}"
 
 
 def outage(runs: Runs) -> str | None:
-    faults = rows_at(runs[0], "faults.faults")
-    seconds = _seconds(faults[0], "evidence.held") if faults else None
+    faults = runs[0].faults.faults
+    seconds = _seconds(faults[0].proof.held) if faults else None
     return seconds and f"cut off for {seconds}, {_replaced(runs)}"
 
 
@@ -131,35 +170,38 @@ def outage_too_short(by_part: Mapping[str, Measurements]) -> str:
 
     The part `worker-loss` shows how long the build takes to do that.
     """
-    faults = rows_at(by_part.get(OUTAGE), "faults.faults")
-    outage_seconds = max(
-        ((value_at(fault, "end") or 0.0) - (value_at(fault, "start") or 0.0) for fault in faults), default=0.0
-    )
+    faults = by_part.get(OUTAGE, Measurements()).faults.faults
+    outage_seconds = max((fault.end - fault.start for fault in faults if fault.end is not None), default=0.0)
     if outage_seconds <= 0:
         return ""
-    if count_at(by_part.get(WORKER_LOSS), "loss.undetected"):
+    loss = by_part.get(WORKER_LOSS, Measurements()).loss
+    if loss.undetected:
         return "the build did not mark a dead worker down"
-    detection = value_at(by_part.get(WORKER_LOSS), "loss.detection.low") or 0.0
+    detection = loss.detection.low or 0.0
     if detection > outage_seconds:
         return f"it lasted {outage_seconds:.0f} s, but the build took {detection:.0f} s to mark a worker down"
     return ""
 
 
 def _replaced(runs: Runs) -> str:
-    return f"{pluralize(total(runs, 'invariants.containers_changed'), 'container')} replaced"
+    return f"{pluralize(_changed(runs), 'container')} replaced"
 
 
 def restart(runs: Runs) -> str | None:
-    seconds = _seconds(runs[0], "loss.restart.time")
+    seconds = _seconds(runs[0].loss.restart.time.value)
     return seconds and f"served its whole state after {seconds}"
 
 
+def acknowledged(runs: Runs) -> int:
+    return total(runs, lambda run: run.audit_writes.acknowledged, lambda run: run.audit_writes.canaries.acknowledged)
+
+
 def writes(runs: Runs) -> str:
-    checks = [tree_at(run, "audit_writes") for run in runs]
-    creates = pluralize(total(checks, "acknowledged", "canaries.acknowledged"), "create")
-    lost = f"{total(checks, 'broken')} lost"
+    checks = [run.audit_writes for run in runs]
+    creates = pluralize(acknowledged(runs), "create")
+    lost = f"{total(checks, lambda check: value_of(check.broken))} lost"
     if any(map(met_deletes, checks)):
-        return f"{creates} and {pluralize(total(checks, 'canaries.deletes'), 'delete')}, {lost}"
+        return f"{creates} and {pluralize(total(checks, lambda check: check.canaries.deletes), 'delete')}, {lost}"
     return f"{creates}, {lost}; deletes not tested"
 
 
@@ -180,6 +222,6 @@ def large_rise(by_part: Mapping[str, Measurements]) -> str:
 
 
 def others(runs: Runs) -> str:
-    processes = sum(len(rows_at(run, f"resources.{kind}")) for run in runs for kind in ("managers", "workers"))
-    crashed = sum(count_at(run, "resources.crashed" if "faults" in run else "resources.ended") or 0 for run in runs)
+    processes = sum(len(run.resources.nodes) for run in runs)
+    crashed = total(runs, lambda run: (run.resources.crashed if run.faults else run.resources.ended).value)
     return f"{crashed} of {pluralize(processes, 'process', 'processes')} crashed under load"

@@ -15,11 +15,11 @@ from .parts import HYBRID, LEADER_LOSS, LOAD, NAMES, OUTAGE, POWER_CUT, RESTART,
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-    from ..results.model import Measurements
+    from ...module_utils.records.measurements.tree import Measurements
 
 
 class Count(t.NamedTuple):
-    paths: tuple[str, ...]
+    of: Callable[[figures.Runs], int]
     if_zero: str
 
 
@@ -54,16 +54,16 @@ class Guarantee(t.NamedTuple):
 _WITHOUT_FAULT = (LOAD, SERVICES)
 _CLUSTERS = tuple(name for name in NAMES if name != HYBRID)  # the hybrid node feeds only its own row
 _RECOVERY = ("writes-recovered", "replicas-missing", "containers-stable")
-_RAN = Count(("await.running",), "no container ran")
-_KILLED = Count(("kill_containers.killed",), "no container was ended")
+_RAN = Count(figures.running, "no container ran")
+_KILLED = Count(figures.killed, "no container was ended")
 _LIFE_CYCLE_PROOF = ("containers-running", "containers-stopped", "containers-noticed", "containers-replaced")
 _LIFE_CYCLE = (
     _RAN,
-    Count(("retired.observed",), "no container was seen to stop"),
+    Count(figures.stopped, "no container was seen to stop"),
     _KILLED,
-    Count(("kill_containers.reported",), "no poll saw the state of a container after its exit"),
+    Count(figures.exits_seen, "no poll saw the state of a container after its exit"),
 )
-_WRITES = Count(("audit_writes.acknowledged", "audit_writes.canaries.acknowledged"), "no write was acknowledged")
+_WRITES = Count(figures.acknowledged, "no write was acknowledged")
 UPDATES = Guarantee(
     "update",
     "Rolling updates",
@@ -73,7 +73,7 @@ UPDATES = Guarantee(
     figures.update,
     (known.ROLLING_UPDATE,),
     ("rolling_update",),
-    counts=(Count(("rolling_update.updated",), "no container was replaced"),),
+    counts=(Count(figures.updated, "no container was replaced"),),
 )
 LEAKS = Guarantee(
     "leaks",
@@ -104,7 +104,7 @@ CHECKS = (
         _WITHOUT_FAULT,
         ("wrong-replies",),
         figures.replies,
-        counts=(Count(("replies.checked",), "no reply was checked"),),
+        counts=(Count(figures.checked, "no reply was checked"),),
     ),
     Guarantee(
         "races",
@@ -135,7 +135,7 @@ CHECKS = (
         figures.deletes,
         (known.ORPHANS, known.RECORDS, known.REVIVED_RECORDS, known.EARLY_STOPS, known.FORGOTTEN_CONTAINERS),
         ("delete",),
-        counts=(Count(("cleanup.services_deleted", "delete.deleted"), "no service was deleted"),),
+        counts=(Count(figures.deleted, "no service was deleted"),),
     ),
     Guarantee(
         "dead-container",
@@ -175,7 +175,7 @@ CHECKS = (
         (WORKER_LOSS,),
         ("worker-undetected", "replicas-missing"),
         figures.worker_loss,
-        counts=(Count(("loss.replaced",), "no container had to move"),),
+        counts=(Count(figures.moved, "no container had to move"),),
     ),
     Guarantee(
         LEADER_LOSS,

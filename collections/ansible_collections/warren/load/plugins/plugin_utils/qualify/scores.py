@@ -16,14 +16,13 @@ from ..report.wording import why_skipped
 from .excuses import Excused
 from .part_results import NO_CLUSTER, no_cluster_came_up
 from .parts import LOAD, NAMES, SERVICES, Qualification
-from .row_figures import total
 from .rows import CHECKS, GUIDE, LEAKS, OTHERS, START, UPDATES, Guarantee, check_of_defect
 
 if t.TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from ...module_utils.judge.model import Judgement
-    from ..results.model import Measurements
+    from ...module_utils.records.measurements.tree import Measurements
     from .failures import RowFailure
     from .part_results import PartResult
 
@@ -71,7 +70,7 @@ def _with_figures(row: Score, parts: Sequence[PartResult]) -> Score:
     if row.judgement and row.part:
         measuring_parts = [row.part]
     runs = [part.measurements for part in measuring_parts]
-    uncounted = next((count for count in row.check.counts if not total(runs, *count.paths)), None)
+    uncounted = next((count for count in row.check.counts if not count.of(runs)), None)
     if uncounted and row.state == PASSED:
         return dataclasses.replace(row, state=NOT_TESTED, reason=uncounted.if_zero, owed=True)
     measured = row.check.describe(runs) if row.check.describe else None

@@ -18,7 +18,6 @@ from ...module_utils.judge.judging import Objectives
 from ...module_utils.judge.merging import merge, select
 from ...module_utils.judge.rows import SCORECARD
 from ...module_utils.records.host_report import HostReport
-from ...module_utils.records.measurement import lookup
 from ..ansible_glue.command_line import FROM_PARENT
 from ..ansible_glue.variables import COMPANIONS
 from ..measure.clocks import Clocks
@@ -111,7 +110,7 @@ class Run:
         """What was found on the hosts that are listed beside an endpoint, or None if there are none."""
         if not self.read_only_hosts:
             return None
-        inspected = t.cast(dict[str, HostReport], dict(self.state.inspected))
+        inspected = dict(self.state.inspected)
         return ListedHosts(self._given_settings, inspected, self.state.members)
 
     @cached
@@ -127,7 +126,7 @@ class Run:
                 self.listed.samplers, member_reports, self._given_settings["generator"], self.state.registered
             )
         samplers = [sampler for sampler in self._given_settings["samplers"] if sampler["host"] not in self.absent_hosts]
-        reports = t.cast(dict[str, HostReport], dict(self.state.inspected)) if self.looks_for_nodes else {}
+        reports = dict(self.state.inspected) if self.looks_for_nodes else {}
         return node_map.build(samplers, reports, self._given_settings["generator"], self.state.registered)
 
     @property
@@ -391,7 +390,7 @@ class Run:
         if settings["sandbox"]:
             return not settings["kept_nodes"]
         founders = settings["manager_hosts"][:1]
-        return any(lookup(self.variables.of_host(host, "manager_founded"), "labels.run") == "yes" for host in founders)
+        return any(is_for_run(self.variables.of_host(host, "manager_founded") or {}) for host in founders)
 
     @property
     def program_to_repeat(self) -> dict[str, str]:
@@ -483,6 +482,11 @@ class Run:
     @property
     def hollow_pid_file(self) -> str | None:
         return f"{self.hollow_dir}/pid.json" if self.generator_has_fleet else None
+
+
+def is_for_run(start: Result) -> bool:
+    """Return whether a result of the module `_process` is about a node that a run started for itself."""
+    return (start.get("labels") or {}).get("run") == "yes"
 
 
 def merge_objectives(rows: list[Result], changes: object) -> list[Result]:

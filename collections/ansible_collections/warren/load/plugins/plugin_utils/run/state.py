@@ -22,6 +22,7 @@ from ansible import constants
 from ...module_utils.files import write_whole
 from ...module_utils.node.processes.start_crash import StartCrash
 from ...module_utils.node.symptoms import Symptom
+from ...module_utils.records.host_report import HostReport
 from ..display.columns import Line
 from ..measure.bed_failures import LostHost
 from ..plan.selection import PreparedScenario
@@ -282,7 +283,7 @@ class RunState:
         self.phases = FileMapping[PhaseLog](self.folder / Lifetime.CHECK / "phases")
 
         self.builds = FileMapping[dict[str, dict[str, str]]](self.folder / Lifetime.CHECK / "builds")  # by source
-        self.surveyed = FileMapping[Result](self.folder / Lifetime.CHECK / "surveyed")  # by host
+        self.surveyed = FileMapping[HostReport](self.folder / Lifetime.CHECK / "surveyed")  # by host
         self.differences = FileMapping[list[NodeDifference]](self.folder / Lifetime.CHECK / "differences")  # by host
         self.running_workers = FileMapping[Result](self.folder / Lifetime.CHECK / "running-workers")  # labels by host
         self.registries = FileMapping[bool](self.folder / Lifetime.CHECK / "registries")  # see find_registry()
@@ -294,7 +295,7 @@ class RunState:
         self.failed_joins = FileMapping[bool](self.folder / Lifetime.CHECK / "failed-joins")  # by manager
         self.container_trials = FileMapping[Trial](self.folder / Lifetime.CHECK / "container-trials")  # by host
         # The folders `inspected`, `fault_support`, `generators`, `watched` and `collected` have one entry per host.
-        self.inspected = FileMapping[Result](self.folder / Lifetime.CHECK / "inspected")
+        self.inspected = FileMapping[HostReport](self.folder / Lifetime.CHECK / "inspected")
         # For each host, whether each of its nodes can be the target of the fault.
         self.fault_support = FileMapping[dict[str, Result]](self.folder / Lifetime.CHECK / "fault-support")
         run = self.folder / Lifetime.RUN

@@ -8,14 +8,16 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Mapping
 
-from ..ansible_glue.ansible_compat import unless_omitted
+from ansible.template import Templar
+
+from ..ansible_glue.ansible_compat import DataLoader, unless_omitted
 from ..ansible_glue.variables import hosts_in_use
 from ..settings.declarations import PREFIX
 from ..settings.evaluation import Values
 
 
 class Variables:
-    def __init__(self, raw: Mapping[str, t.Any], templar: t.Any, loader: t.Any) -> None:
+    def __init__(self, raw: Mapping[str, t.Any], templar: Templar, loader: DataLoader) -> None:
         self._raw, self._templar, self.loader = raw, templar, loader
         self.context = (raw, templar, loader)
         self.host: str = raw.get("inventory_hostname", "")

@@ -8,14 +8,16 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils.records.measurement import texts_at
 from ...module_utils.text.secret_values import REMOVED
+from ..ansible_glue.variables import magic_variables
+from ..results.model import RunDescription
 from ..results.plain_data import plain
 from ..results.redaction import collect_secrets
 from ..run import cluster_lookup
 from ..run.begin import recorded
 from ..settings.declarations import PREFIX, SETTINGS
 from ..settings.public_variables import public_variables
+from .record import names_in
 from .request import SideProgram
 
 if t.TYPE_CHECKING:
@@ -56,9 +58,10 @@ def inputs(
     )
     return {
         "playbook": playbook,
-        "the inventory": texts_at(variables, "ansible_inventory_sources"),
+        "the inventory": names_in(variables, "ansible_inventory_sources"),
         "the hosts": [
-            sorted(texts_at(variables, f"groups.{group}")) for group in ("managers", "workers", "generators")
+            sorted(magic_variables(variables)["groups"].get(group, ()))
+            for group in ("managers", "workers", "generators")
         ],
         **{PREFIX + name: value for name, value in settings.items()},
         EXPLICIT_DEFAULTS: [name for name in run["explicit_defaults"] if name not in _MAY_DIFFER],
@@ -93,7 +96,7 @@ def changed_inputs(
     return [name for name in _differing(old, new) if not is_only_spelt_out(name)]
 
 
-def lost_settings(planned: Mapping[str, t.Any], run: Mapping[str, t.Any]) -> list[str]:
+def lost_settings(planned: recorded.RecordedInputs, run: RunDescription) -> list[str]:
     """Return the names of the settings and files in which the `run` of a child's results differs from its plan.
 
     ``planned`` is a result of settings_and_digests().
@@ -112,7 +115,7 @@ def _is_setting(name: str) -> bool:
 
 
 def _with_defaults(identity: Mapping[str, object]) -> dict[str, object]:
-    explicit = recorded.given_values({"explicit_defaults": texts_at(identity, EXPLICIT_DEFAULTS)})
+    explicit = recorded.defaults_of(names_in(identity, EXPLICIT_DEFAULTS))
     other_inputs = {name: value for name, value in identity.items() if name != EXPLICIT_DEFAULTS}
     return {PREFIX + name: value for name, value in plain(explicit).items()} | other_inputs
 

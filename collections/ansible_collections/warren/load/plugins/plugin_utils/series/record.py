@@ -11,10 +11,10 @@ import datetime
 import random
 import secrets
 import statistics
+from collections.abc import Mapping
 from pathlib import Path
 
 from ...module_utils.records import shapes
-from ...module_utils.records.measurement import texts_at
 from ...module_utils.text import untrusted
 from ..compare.sets import RunSet, read_set
 from ..results.loader import load
@@ -36,6 +36,12 @@ MAX_RUNS, BUDGET = 12, 19.5 * 60  # ab.yml's default limits: runs per side, and 
 # The two managers' timers are out of phase, so with fewer rounds, equal builds often end in `not enough runs`.
 MIN_ROUNDS, MAX_ROUNDS, ROUNDS_BUDGET = 12, 20, 270.0
 SIDE_BY_SIDE, SEQUENTIAL = "side by side", "sequential"
+
+
+def names_in(identity: Mapping[str, object], key: str) -> list[str]:
+    """Return an input of a series that lists names, or [] if the series has no such input."""
+    names = identity.get(key)
+    return list(map(str, names)) if isinstance(names, list) else []
 
 
 @dataclasses.dataclass(frozen=True)
@@ -214,7 +220,7 @@ class Series:
         """
         sides = SIDES[self.kind]
         if not sides:
-            return list(texts_at(self.identity, PARTS))
+            return names_in(self.identity, PARTS)
         rng = random.Random(self.seed)
         order: list[str] = []
         while len(order) < self.runs * len(sides):

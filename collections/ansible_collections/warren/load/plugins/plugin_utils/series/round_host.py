@@ -14,6 +14,7 @@ from ...module_utils.generator.side_by_side import work_folder
 from ...module_utils.node.inspection.host import parse_version
 from ..measure.tested_hosts import INTERNAL
 from ..results.results_error import ResultsError
+from ..run.state import Result
 from .driver import StoppedError
 from .method import SideBySideObstacle
 from .request import SIMULATOR
@@ -27,7 +28,6 @@ if t.TYPE_CHECKING:
     from .request import SideProgram
     from .sides import Context
 
-Result = dict[str, t.Any]
 DEADLINE = 3600.0  # seconds that a round may take beyond its planned calls; each call has its own timeout
 LOCK_EXPIRY = 3600.0  # the lock also lasts for as long as a round renews its lease
 

@@ -20,7 +20,7 @@ import shutil
 import typing as t
 
 from ...module_utils.generator.checks import read_back
-from ...module_utils.records.measurement import require, tree_at
+from ...module_utils.records.measurement import require
 from ...module_utils.records.run_names import new_run_id
 from ...module_utils.text.masking import Secrets
 from ...module_utils.text.untrusted import displayable_url
@@ -43,7 +43,7 @@ if t.TYPE_CHECKING:
     from pathlib import Path
 
     from ...module_utils.generator.side_by_side.spec import SideResult, SideSpec, Spec
-    from ..results.model import Measurements, Results
+    from ..results.model import Environment, Results, RunDescription
     from .record import Series
     from .request import SideProgram
     from .round_host import Installed, RoundHost
@@ -79,7 +79,7 @@ class Rounds:
         self._host, self._programs = host, programs
         self._cluster = cluster_lookup.derive(*context)
         public = public_variables(templar, loader, variables)
-        self._settings: Measurements = {
+        self._settings: dict[str, object] = {
             name: default if public.given(name) is None else public.get(name) for name, default in DEFAULTS.items()
         }
         self.load = RoundLoad.of(self._cluster, public)
@@ -155,8 +155,8 @@ class Rounds:
             "image": self._cluster["images"][0],
             "kinds": load.kinds,
             "workers": load.workers,
-            "rate": require(self._settings, "latency_rate"),
-            "seconds": require(self._settings, "latency_seconds"),
+            "rate": require(self._settings["latency_rate"]),
+            "seconds": require(self._settings["latency_seconds"]),
             "running_seconds": load.running_seconds,
             "profile": self.profiles,
             "trace": [],
@@ -174,7 +174,7 @@ class Rounds:
     def _run_facts(self, batch: RoundBatch, side: SideSpec, *, reads_back: bool) -> round_results.Known:
         cluster, load, program_side = self._cluster, batch.load, batch.program_of(side["name"])
         program, recorded_inputs = self._host.installed.programs[program_side], self._recorded_inputs
-        run: Measurements = {
+        run: RunDescription = {
             "id": side["id"],
             "cluster": cluster["name"],
             "scenario": QUICK,
@@ -194,7 +194,7 @@ class Rounds:
         }
         name = os.path.basename(displayable_url(self._programs[program_side].source))
         identity = {key: program[key] for key in ("path", "sha256", "version") if program}
-        environment: Measurements = {
+        environment: Environment = {
             "program": {"name": name, "simulator": not program, **identity},
             "hosts": [self._host.installed.facts],
             "generator": cluster["generator"],
@@ -208,7 +208,7 @@ class Rounds:
         return round_results.Known(run, environment, marks, reads_back)
 
     @functools.cached_property
-    def _recorded_inputs(self) -> dict[str, t.Any]:
+    def _recorded_inputs(self) -> recorded.RecordedInputs:
         return recorded.settings_and_digests(*self._context, self._cluster)
 
     @functools.cached_property
@@ -220,9 +220,9 @@ def _check_test_bed(documents: Sequence[Results]) -> None:
     """Raise StoppedError if the test bed broke, unless a side failed by itself, for example by filling the disk."""
     failed = [document for document in documents if document["judgement"]["verdict"] == "fail"]
     if not any(entry["verdict"] == "fail" for document in failed for entry in compared_objectives(document)):
-        for bed in filter(None, (tree_at(document["audit"], "test_bed") for document in documents)):
-            remedy = f" {bed['remedy']}" if bed["kind"] == "disk" else ""  # the other remedies name a round's files
-            raise StoppedError(f"A round is invalid, because {bed['failure']}.{remedy}")
+        for bed in filter(None, (document["audit"].test_bed for document in documents)):
+            remedy = f" {bed.remedy}" if bed.kind == "disk" else ""  # the other remedies name a round's files
+            raise StoppedError(f"A round is invalid, because {bed.failure}.{remedy}")
 
 
 def _now() -> datetime.datetime:

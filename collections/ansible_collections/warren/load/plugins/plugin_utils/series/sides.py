@@ -16,6 +16,7 @@ from ...module_utils.generator.side_by_side.namespaces import ADDRESSES
 from ...module_utils.generator.workload import workload
 from ...module_utils.text.units import duration_seconds
 from ..paths import COLLECTION
+from ..run.state import Result
 from ..settings.cluster.topology import SCALES
 from ..settings.cluster_facts import node_flags
 
@@ -65,7 +66,7 @@ def role_defaults(role: str, cluster: Settings, context: Context, **extra_vars: 
     return lambda name: template(scope[name])
 
 
-def side_settings(name: str, folder: str, program: Mapping[str, t.Any], workers: int, cluster: Settings) -> Settings:
+def side_settings(name: str, folder: str, program: Result, workers: int, cluster: Settings) -> Settings:
     """Return ``cluster`` as it would be for a sandbox in ``folder``.
 
     ``program`` is the result of the module `_program`, or {} for the simulator.
@@ -103,7 +104,7 @@ def side_settings(name: str, folder: str, program: Mapping[str, t.Any], workers:
     return settings
 
 
-def side_spec(name: str, run_id: str, settings: Settings, program: Mapping[str, t.Any], context: Context) -> SideSpec:
+def side_spec(name: str, run_id: str, settings: Settings, program: Result, context: Context) -> SideSpec:
     """Describe a side. ``settings`` come from side_settings()."""
     binary_copy_path = f"{settings['dir']}/bin/warren" if program else ""
     manager_default = role_defaults(

@@ -9,7 +9,7 @@ import typing as t
 from collections.abc import Iterator, Mapping, Sequence
 
 from ....module_utils.node.inspection import programs
-from ....module_utils.records.measurement import lookup, rows_at, text_at
+from ....module_utils.records.host_report import HostReport, ProcessFacts
 
 DIGITS = 12  # of a checksum in a message; a whole one would be masked like a join token
 
@@ -31,12 +31,13 @@ def wanted(files: Mapping[str, Mapping[str, str]], machine: str) -> WantedProgra
     return WantedProgram(files[key]["sha256"], script=key == programs.ANY) if key in files else None
 
 
-def differences(process: Mapping[str, object], labels: Mapping[str, str], build: WantedProgram | None) -> Iterator[str]:
+def differences(process: ProcessFacts, labels: Mapping[str, str], build: WantedProgram | None) -> Iterator[str]:
     """Yield a clause if a manager or real worker runs another build. ``process`` is a row of module host_info."""
     if build is None:
         return
     is_simulated = labels.get("binary") == ""
-    running_sha256 = labels.get("sha256") or ("" if build.script else text_at(process, "program.sha256"))
+    program = process.get("program")
+    running_sha256 = labels.get("sha256") or (program["sha256"] if program and not build.script else "")
     if is_simulated or build == SIMULATOR:
         if is_simulated and build != SIMULATOR:
             yield f"the simulator instead of build {build.sha256[:DIGITS]}"
@@ -44,16 +45,16 @@ def differences(process: Mapping[str, object], labels: Mapping[str, str], build:
             yield "a Warren program instead of the simulator"
     elif running_sha256 and running_sha256 != build.sha256:
         yield f"build {running_sha256[:DIGITS]} instead of {build.sha256[:DIGITS]}"
-    elif build.script and lookup(process, "program.replaced"):
-        yield f"an earlier build of {text_at(process, 'program.path').removesuffix(' (deleted)')}"
+    elif build.script and program and program.get("replaced"):
+        yield f"an earlier build of {program['path'].removesuffix(' (deleted)')}"
 
 
-def coverage(reports: Sequence[Mapping[str, object]], nodes: int) -> dict[str, object]:
+def coverage(reports: Sequence[HostReport], nodes: int) -> dict[str, object]:
     """Return which builds the cluster's ``nodes`` managers and real workers were seen to run, for the results."""
-    processes = [
-        process for report in reports for process in rows_at(report, "processes") if process["kind"] != "other"
+    processes = [process for report in reports for process in report.get("processes", ()) if process["kind"] != "other"]
+    digests = [
+        program["sha256"][:DIGITS] for process in processes if (program := process.get("program")) and program["sha256"]
     ]
-    digests = [digest[:DIGITS] for process in processes if (digest := text_at(process, "program.sha256"))]
     # ``nodes`` counts a hybrid manager twice.
     hybrids = sum(process["kind"] == "manager" and bool(process.get("containerd")) for process in processes)
     return {"builds": list(dict.fromkeys(digests)), "unchecked_nodes": max(0, nodes - hybrids - len(digests))}

@@ -11,7 +11,6 @@ import time
 from pathlib import Path
 
 from ....module_utils.judge.rows import ObjectiveError
-from ....module_utils.records.measurement import text_at
 from ....module_utils.records.run_names import new_run_id
 from ...ansible_glue import command_line
 from ...ansible_glue.command_line import FROM_PARENT
@@ -185,7 +184,7 @@ def _check_resumed_services_file(run: Run) -> None:
     path = run.settings["services_file"]
     with contextlib.suppress(ResultsError):  # another controller may have begun the run
         begun = unfinished.read_begun(Path(run.settings["results_dir"], run.id))
-        checksum = text_at(begun, "run.digests.services_file")
+        checksum = begun["run"].get("digests", {}).get("services_file")
         if checksum and checksum != recorded.digests_of({"file": path}).get("file"):
             raise StageError(
                 f"Run {run.id} was started with another content of warren_load_services_file: give the file as it "

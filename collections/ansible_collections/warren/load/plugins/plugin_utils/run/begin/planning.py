@@ -12,7 +12,6 @@ import time
 from collections.abc import Mapping
 from pathlib import Path
 
-from ....module_utils.records.measurement import lookup, value_at
 from ...hosts import expiry
 from ...measure.rounds import in_rounds
 from ...plan.plan import Plan
@@ -139,13 +138,13 @@ def _run_durations(document: Results, cluster: str, image_cached: bool | None) -
     Return {} if the run is not comparable (for example, it used another cluster), or if some containers never ran.
     """
     measurements = document["measurements"]
-    hosts, had_cold_hosts = lookup(measurements, "containers.hosts"), bool(lookup(measurements, "containers.cold"))
-    settled = lookup(measurements, "await.settled") is True and not in_rounds(measurements)
+    hosts, had_cold_hosts = measurements.containers.hosts, bool(measurements.containers.cold)
+    settled = measurements.await_.settled and not in_rounds(measurements)
     if document["run"].get("cluster") != cluster or not hosts or not settled or image_cached is had_cold_hosts:
         return {}
     row = {
-        "containers": value_at(measurements, "await.expected"),
-        "await": value_at(measurements, "await.duration"),
-        "cleanup": value_at(measurements, "cleanup.duration"),
+        "containers": measurements.await_.expected,
+        "await": measurements.await_.duration,
+        "cleanup": measurements.cleanup.duration,
     }
     return {name: value for name, value in row.items() if value} if row["containers"] and row["await"] else {}

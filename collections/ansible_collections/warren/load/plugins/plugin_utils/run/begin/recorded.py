@@ -20,6 +20,7 @@ from ...ansible_glue import ansible_compat
 from ...ansible_glue.ansible_compat import DataLoader
 from ...ansible_glue.variables import Variables, magic_variables
 from ...plan import scenario_files
+from ...results.model import RunDescription
 from ...settings.cluster.inventory import HOLLOW_GROUP
 from ...settings.declarations import PER_NODE, PREFIX, SETTINGS, SHORT_NAMES
 from ...settings.evaluation import Values
@@ -33,9 +34,18 @@ DIGESTED = ("services_file", "scenario_file", "objectives_file")
 PATHS = ("binary", "wheels", "image_archive", "services_file", "objectives_file", "results_dir")
 
 
+class RecordedInputs(t.TypedDict):
+    """The keys of a run's results that say what it was given."""
+
+    settings: dict[str, object]
+    digests: dict[str, str]
+    explicit_defaults: list[str]
+    groups: dict[str, list[str]]
+
+
 def settings_and_digests(
     variables: Variables, templar: Templar, loader: DataLoader, cluster: Mapping[str, object]
-) -> dict[str, t.Any]:
+) -> RecordedInputs:
     """Return the settings and the file checksums to record in a run's results, as ``{settings, digests}``.
 
     ``explicit_defaults`` has the settings that were given their declared default, which may not be the one in effect.
@@ -73,10 +83,13 @@ def settings_and_digests(
     return {"settings": settings, "digests": digests, "explicit_defaults": explicit_defaults, "groups": groups}
 
 
-def given_values(run: Mapping[str, t.Any]) -> dict[str, object]:
+def given_values(run: RecordedInputs | RunDescription) -> dict[str, object]:
     """Return every setting that was given, from a result of settings_and_digests() or the `run` of a run's results."""
-    explicit = {name: _default(name) for name in run.get("explicit_defaults", ()) if name in SETTINGS}
-    return {**explicit, **run.get("settings", {})}
+    return {**defaults_of(run.get("explicit_defaults", ())), **run.get("settings", {})}
+
+
+def defaults_of(names: Collection[str]) -> dict[str, object]:
+    return {name: _default(name) for name in names if name in SETTINGS}
 
 
 def given_settings(public: Public, vaulted: Collection[str] = ()) -> dict[str, object]:

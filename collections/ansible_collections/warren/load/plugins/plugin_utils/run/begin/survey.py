@@ -14,7 +14,6 @@ import contextlib
 from pathlib import Path
 
 from ....module_utils.api.known_defects import MANAGER_JOIN
-from ....module_utils.records.measurement import rows_at, text_at, tree_at
 from ....module_utils.text.units import truncate_list
 from ...ansible_glue.command_line import typed, with_settings
 from ...deploy import program_sources
@@ -58,8 +57,8 @@ def survey(run: Run, host: StageHost) -> None:
         report["processes"] = [process for process in report["processes"] if process["name"] != worker_hosts.REGISTRY]
     run.state.surveyed[run.host] = report
     differences = []
-    for process in rows_at(report, "processes"):
-        labels = {name: str(value) for name, value in tree_at(process, "labels").items()}
+    for process in report.get("processes", ()):
+        labels = process.get("labels", {})
         # Another sandbox may have the ports of a node that is missing here. A hollow worker is simply restarted.
         if (run.settings["sandbox"] and not labels) or labels.get("role") == "hollow-worker":
             continue
@@ -72,10 +71,10 @@ def survey(run: Run, host: StageHost) -> None:
         if labels.get("loop_disk"):
             clauses.append("its data on the loop device of a run with the fault `power_loss`")
         if process["kind"] != "other":
-            clauses += builds.differences(process, labels, _wanted_build(run, text_at(report, "host.arch")))
+            clauses += builds.differences(process, labels, _wanted_build(run, report.get("host", {}).get("arch", "")))
         is_ours, is_kept = bool(labels), labels.get("run") != "yes"
         differences += [
-            NodeDifference(node=text_at(process, "name"), what=clause, ours=is_ours, kept=is_kept) for clause in clauses
+            NodeDifference(node=process["name"], what=clause, ours=is_ours, kept=is_kept) for clause in clauses
         ]
         if manager_count and len(clauses) == 1:
             differences[-1]["managers"] = int(labels["managers"])
@@ -217,9 +216,9 @@ def _advice_to_keep(run: Run, differences: list[NodeDifference]) -> str:
 
 def _join_refusal(run: Run) -> str:
     """Return a refusal if warren_load_fixed would let managers join a cluster that someone else started."""
-    rows = (process for report in run.state.surveyed.values() for process in rows_at(report, "processes"))
+    rows = (process for report in run.state.surveyed.values() for process in report.get("processes", ()))
     managers = [process for process in rows if process["kind"] == "manager"]
-    foreign_managers = [text_at(manager, "name") for manager in managers if not manager.get("labels")]
+    foreign_managers = [manager["name"] for manager in managers if not manager.get("labels")]
     would_join = MANAGER_JOIN.id in run.settings["fixed"] and len(managers) < len(run.settings["manager_hosts"])
     if run.settings["_embedded"] or not (foreign_managers and would_join):
         return ""

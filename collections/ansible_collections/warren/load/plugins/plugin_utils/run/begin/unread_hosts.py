@@ -11,7 +11,6 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Collection, Iterator
 
-from ....module_utils.records.measurement import rows_at, text_at, tree_at
 from ....module_utils.text.host_trouble import by_reason
 from ....module_utils.text.units import truncate_list
 from ...ansible_glue import command_line, shell
@@ -37,7 +36,7 @@ def excuse_unreachable_workers(run: Run) -> None:
         return
     for name, result in unreachable.items():
         state.missing_workers[name] = MissingWorker(
-            reason=text_at(result, "msg"), unreachable=True, installed=False, after_fault=False
+            reason=str(result.get("msg") or ""), unreachable=True, installed=False, after_fault=False
         )
         state.watched.pop(name, None)
 
@@ -96,7 +95,7 @@ def _unmeasured(run: Run) -> Iterator[tuple[str, str]]:
 def _why_unread(run: Run, host: str, process: Result, sampler: Result) -> str:
     if _has_failed(sampler):
         return by_reason([(host, sampler)])[0].reason
-    is_absent = process["name"] in tree_at(run.state.inspected.get(host, {}), "absent")
+    is_absent = process["name"] in run.state.inspected.get(host, {}).get("absent", ())
     is_unread = "process" in sampler.get("_unreadable", {}).get(process["name"], ())
     if not (is_absent if run.check_mode else is_unread):  # check mode starts no sampler
         return ""
@@ -132,7 +131,7 @@ def _with_remedy(run: Run, problem: str, hosts: Collection[str]) -> str:
     if settings["_embedded"] or (needs_endpoint and (settings["ours"] or run.fault)):
         return problem
     if needs_endpoint:
-        managers = rows_at(run.state.preflight, "managers") or rows_at(settings, "managers")
+        managers = run.state.preflight.get("managers") or settings["managers"]
         leader = next((row for row in managers if row["name"] == run.state.preflight.get("leader")), managers[0])
         command = command.setting(warren_load_endpoint=leader["api_address"])
     if settings["generator"] in hosts:  # --limit cannot leave it out

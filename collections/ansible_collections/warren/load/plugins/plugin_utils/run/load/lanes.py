@@ -17,7 +17,7 @@ import json
 import os
 import time
 import typing as t
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from pathlib import Path
 
 from ....module_utils.files import write_whole
@@ -60,7 +60,7 @@ class Lanes:
         """Return the path of a file that the tasks of all hosts can read."""
         return self._folder / name
 
-    def post(self, event: str, content: dict[str, t.Any]) -> None:
+    def post(self, event: str, content: Mapping[str, object]) -> None:
         """Signal an event to the other hosts, with data that they can read()."""
         write_whole(self.file(event), json.dumps(content).encode())
 

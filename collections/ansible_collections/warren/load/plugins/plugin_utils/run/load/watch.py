@@ -10,12 +10,13 @@ from __future__ import annotations
 
 import posixpath
 import time
+import typing as t
 from collections.abc import Sequence
 
 from ....module_utils.api.images import fingerprint
 from ....module_utils.api.known_defects import FORGOTTEN_CONTAINERS
 from ....module_utils.api.timers import RECONCILER_TICK
-from ....module_utils.records.measurement import tree_at
+from ....module_utils.records.host_report import HostReport
 from ...phases import phase_of
 from ...settings.model import MonitoredProcess, ProfilerConfig, SamplerConfig
 from ..end.cleanup import retired_containers
@@ -92,24 +93,28 @@ def hosts_to_inspect(run: Run) -> list[str]:
 
 def host_info(
     run: Run, host: StageHost, others: Sequence[MonitoredProcess] = (), *, everything: bool = False
-) -> Result:
+) -> HostReport:
     """Return this host's result of module host_info, for the expected processes and ``others``.
 
     With ``everything``, it also has the cluster's unexpected workers.
     """
     api_addresses = [manager["api_address"] for manager in run.settings["managers"]] if everything else None
-    arguments = {"_cluster": api_addresses, "name": run.host, "kind": run.host_kind, "path": run.settings["dir"]}
+    arguments: dict[str, object] = {
+        "_cluster": api_addresses,
+        "name": run.host,
+        "kind": run.host_kind,
+        "path": run.settings["dir"],
+    }
     for sampler in (sampler for sampler in run.settings["_read_only"] if sampler["host"] == run.host):
         rows = [{key: row.get(key) for key in ("name", "kind", "api_addresses")} for row in sampler["processes"]]
         own_processes = run.settings["node_processes"] if run.host == run.settings["generator"] else []
         listed_processes = (row for other in run.settings["_read_only"] for row in other["processes"])
         listed_managers = (row for row in listed_processes if row["kind"] == "manager")
         api_addresses = [run.settings["endpoint"], *(row["api_addresses"][0] for row in listed_managers)]
-        return host.call(
-            "host_info",
-            {**arguments, "_cluster": api_addresses, "_membership": True, "processes": [*own_processes, *rows]},
-        )
-    return host.call("host_info", {**arguments, "processes": [*run.settings["node_processes"], *others]})
+        arguments |= {"_cluster": api_addresses, "_membership": True, "processes": [*own_processes, *rows]}
+        return t.cast(HostReport, host.call("host_info", arguments))
+    arguments["processes"] = [*run.settings["node_processes"], *others]
+    return t.cast(HostReport, host.call("host_info", arguments))
 
 
 def watch(run: Run, host: StageHost, name: str) -> None:
@@ -138,7 +143,7 @@ def watch(run: Run, host: StageHost, name: str) -> None:
     folders = [reply["item"]["dir"] for reply in watched["samplers"] if "pid" in reply]
     if folders and (report is None or "msg" in report):  # no inspection measured this clock
         clock_report = host.call("host_info", {"name": name, "path": folders[0]})
-        watched["clock_offset"] = tree_at(clock_report, "host.clock_offset")
+        watched["clock_offset"] = clock_report.get("host", {}).get("clock_offset") or {}
     run.state.watched[name] = watched
     run.state.collected.pop(name, None)
 

@@ -9,9 +9,9 @@ from collections.abc import Iterator
 
 from ....module_utils.api.hollow_nodes import is_numbered
 from ....module_utils.api.timers import HEARTBEAT
-from ....module_utils.records.measurement import lookup, rows_at
+from ....module_utils.records.measurement import lookup
 from ....module_utils.records.run_names import run_id_of_node
-from ..run import Run
+from ..run import Run, is_for_run
 from ..state import Result
 
 SILENT_HEARTBEATS = 3  # a hollow node that misses this many heartbeats has no process any more
@@ -34,8 +34,8 @@ def cluster_is_down(run: Run) -> bool:
 
 def has_node_of_a_run(run: Run) -> bool:
     """Return whether a cleanup has found a node on this host that a run started for itself."""
-    processes = rows_at(run.state.inspected.get(run.host, {}), "processes")
-    return any(lookup(process, "labels.run") == "yes" for process in processes)
+    processes = run.state.inspected.get(run.host, {}).get("processes", ())
+    return any(process.get("labels", {}).get("run") == "yes" for process in processes)
 
 
 def removal_arguments(run: Run) -> Result:
@@ -80,9 +80,7 @@ def _cluster_stays(run: Run) -> bool:
 def _is_for_run(run: Run, host: str, *start_variables: str) -> bool:
     """Return whether the host's last start was for a run. If not, the result of its stop is that of an earlier run."""
     results = [run.variables.of_host(host, name) or {} for name in start_variables]
-    return any(
-        lookup(start, "labels.run") == "yes" for result in results for start in result.get("results") or [result]
-    )
+    return any(is_for_run(start) for result in results for start in result.get("results") or [result])
 
 
 def _stopped_workers(run: Run, *, started_by_run: bool = False) -> Iterator[str]:

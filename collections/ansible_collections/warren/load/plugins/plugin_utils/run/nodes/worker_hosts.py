@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from ....module_utils.api.timers import HEARTBEAT
-from ....module_utils.records.measurement import rows_at, text_at, tree_at
+from ....module_utils.records.host_report import HostReport
 from ....module_utils.text.units import pluralize
 from ...deploy import simulator_archive
 from ...deploy.joins import Joins
@@ -21,7 +21,7 @@ from ...settings.model import MonitoredProcess
 from ..load import watch
 from ..run import Run
 from ..stage_host import StageError, StageHost
-from ..state import MissingWorker, Result
+from ..state import MissingWorker
 from . import container_trial, node_starts
 
 REGISTRY = "registry of the image archive"
@@ -62,14 +62,14 @@ def find_registry(run: Run, host: StageHost) -> None:
     if run.settings["ours"] or run.host not in run.settings["worker_hosts"]:
         return
     if any(step["phase"] == "rolling_update" for step in run.scenario["steps"]):
-        rows = rows_at(watch.host_info(run, host, [_registry_process(run)]), "processes")
-        if any(text_at(process, "labels.archive").endswith(f"-{_registry_checksum()}") for process in rows):
+        rows = watch.host_info(run, host, [_registry_process(run)]).get("processes", ())
+        if any(process.get("labels", {}).get("archive", "").endswith(f"-{_registry_checksum()}") for process in rows):
             run.state.registries[run.host] = True
 
 
-def note_running_worker(run: Run, report: Result) -> None:
+def note_running_worker(run: Run, report: HostReport) -> None:
     """Record this host's worker if a start would change nothing on the host. ``report`` is from module host_info."""
-    labels = {process["name"]: tree_at(process, "labels") for process in rows_at(report, "processes")}
+    labels = {process["name"]: process.get("labels", {}) for process in report.get("processes", ())}
     worker_labels = next(
         (candidate for candidate in labels.values() if candidate.get("role") in ("worker", "hollow-worker")), {}
     )
@@ -149,7 +149,7 @@ def record_missing(run: Run, host: StageHost) -> None:
 def needs_stop(run: Run) -> bool:
     """Return whether this host has no worker, but perhaps the containerd and the registry that were started for one."""
     missing = run.state.missing_workers.get(run.host)
-    earlier_processes = rows_at(run.state.surveyed.get(run.host, {}), "processes")
+    earlier_processes = run.state.surveyed.get(run.host, {}).get("processes")
     return bool(missing and not (missing["unreachable"] or missing["after_fault"] or earlier_processes))
 
 
