@@ -10,6 +10,7 @@ import json
 import typing as t
 from pathlib import Path
 
+from ....module_utils.records.shapes import load
 from ....module_utils.records.step import StepRecord
 from ...explain.families import histories
 from ...measure.containers import fleet_stats
@@ -85,10 +86,10 @@ class CollectedMeasurements:
         return json.loads(path.read_text(encoding="utf-8")) if is_current else {}
 
     @cached
-    def step_records(self) -> dict[str, Result]:
+    def step_records(self) -> dict[str, StepRecord]:
         """The module result of each step that the run reached, by step key, in order."""
         keys = (step["key"] for step in self._run.scenario["steps"])
-        return {key: self._state.records[key] for key in keys if key in self._state.records}
+        return {key: load(StepRecord, self._state.records[key]) for key in keys if key in self._state.records}
 
     @cached
     def records(self) -> dict[str, StepRecord]:
