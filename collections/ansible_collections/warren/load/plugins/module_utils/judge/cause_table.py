@@ -4,9 +4,9 @@
 """The table of which causes explain which misses. causes.py queries it.
 
 A cause explains a miss if one of its rows lists the miss, the run has all the evidence that the row needs, and the miss
-happened where the row says. A failure of the test bed makes the misses that it explains `invalid`. The misses that
-any other cause explains are listed in its block of the summary. On the scorecard of qualify.yml, a known defect also
-excuses a miss, but only through a row with a bound, and only up to that bound.
+happened where the row says. The misses that it explains are listed in its block of the summary. On the scorecard of
+qualify.yml, a known defect also excuses a miss, but only through a row with a bound, and only up to that bound.
+Whether a miss is Warren's fault at all is decided in blame.py.
 """
 
 from __future__ import annotations
@@ -26,12 +26,6 @@ PHASE = "failed phase"
 RECORDS = "service records"  # the topic of side effects that changed no container
 CONNECTION_ERRORS = "connection errors"  # in a log
 
-# The failures of the test bed, as `audit.test_bed.kind` names them. An unproven fault has no row: it explains nothing.
-FULL_DISK, OWN_PROCESS, FOREIGN_SERVICES = "disk", "process", "foreign"
-LOST_HOST = "host"  # neither Ansible nor Warren reaches it any more
-NO_CONTAINERS, NO_LIMITS = "containers", "limits"  # a host cannot start a container, or cannot apply its limits
-BUSY_START = "busy-start"  # a node was not ready in time, on an overloaded host
-UNPROVEN, NOT_UNDONE = "unproven-fault", "active-fault"
 FAULT, START_CRASH, SLOW_MANAGER, SLOW_HARDWARE = "fault", "start-crash", "slow manager", "hardware"
 # A finding that names the families it affects: an error from Warren, or a profile stored by an earlier release.
 STATED_ERROR, STORED_PROFILE = "cause", "profile"
@@ -50,7 +44,7 @@ class Bound(t.NamedTuple):
 class Cause(t.NamedTuple):
     name: str
     explains: tuple[str, ...]
-    """Objectives, families, traits, or parts of a measurement's path, which have a dot."""
+    """Objectives, families, topics or traits."""
     needs: tuple[ev.Need, ...] = ()
     same_node: bool = False
     """Whether every node of the miss must be among the ``nodes`` of the cause."""
@@ -62,14 +56,13 @@ class Cause(t.NamedTuple):
     up_to: Bound | None = None
 
 
-_NEED_THE_API = ("calls", "reads", "creates", "containers", "cleanup", "refusals")
-_NEED_WORKERS = (
+NEED_THE_API = ("calls", "reads", "creates", "containers", "cleanup", "refusals")
+NEED_WORKERS = (
     *("containers-running", "containers-stable", "containers-stopped", "containers-died", "containerd-answers"),
     *("containers-noticed", "containers-replaced", "start-failures", "side-effects"),
     *("start-p99", "load-held", "replicas-missing", "replicas-restored", "workers-back", "worker-spread"),
     *("rollout", "capacity", "no-leftover", "left-on-hosts", "leaked-containers", "leaked-records", "failed-records"),
 )
-_COUNTED_ON_HOSTS = ("left-on-hosts", "leaked-containers")  # a lost host adds nothing to these
 _WAIT_FOR_COMMITS = (
     "write-latency-p50",
     "write-latency-p99",
@@ -95,39 +88,18 @@ _GIVEN_UP = Bound(
 _READS_OF_THE_SCHEDULER = ("GetNode", "ListNodes", "GetContainer", "ListContainers", "ListServices")
 
 CAUSES = (
-    # The test bed. The generator's disk has the journal, against which replies and writes are checked.
-    Cause(FULL_DISK, ("crash", "workers-kept"), same_node=True),
-    Cause(FULL_DISK, (SYMPTOM, "replies", "writes"), (ev.host_of("manager", "generator"),)),
-    Cause(FULL_DISK, _NEED_WORKERS, (ev.host_of("worker", "other"),)),
-    Cause(OWN_PROCESS, (HOLLOW,), (ev.has(SYMPTOM),)),
-    Cause(LOST_HOST, ("workers-kept",), same_node=True),
-    Cause(LOST_HOST, ("containerd-answers",)),
-    Cause(LOST_HOST, (*_NEED_THE_API, *_NEED_WORKERS, "workers", "failover"), (ev.host_of("manager"),)),
-    Cause(LOST_HOST, tuple(name for name in _NEED_WORKERS if name not in _COUNTED_ON_HOSTS), (ev.had_containers,)),
-    Cause(LOST_HOST, ("containers",), (ev.no_worker_was_left,)),
-    Cause(NO_LIMITS, (*_NEED_WORKERS, "containers")),
-    Cause(FOREIGN_SERVICES, (SYMPTOM,)),
-    Cause(NOT_UNDONE, (SYMPTOM,)),
     Cause(FAULT, (CONNECTION_ERRORS,), same_node=True),
-    # A lack of CPU in a phase. Calls pile up in a starved manager's memory, and late heartbeats replace containers.
-    Cause("starved await", ("await.", "resources.manager_rss_max", "invariants.containers_changed")),
-    Cause("starved scale", ("scale.unconverged",)),
-    Cause("starved rolling_update", ("rolling_update.unconverged",)),
-    Cause("starved cleanup", ("cleanup.containers_left",)),
-    Cause("starved loss", ("loss.missing",)),
-    Cause("starved probe", ("probe.writes.outages",)),
-    Cause("starved rpcs", ("rpcs.refused",)),
     # One miss as the cause of another, by its objective or its family.
     Cause("missed crash", (PHASE, UNDECIDED)),
-    Cause("missed crash", _NEED_THE_API, (ev.unless(ev.hit_only_workers),)),
-    Cause("missed crash", _NEED_WORKERS, (ev.hit_a_worker,)),
+    Cause("missed crash", NEED_THE_API, (ev.unless(ev.hit_only_workers),)),
+    Cause("missed crash", NEED_WORKERS, (ev.hit_a_worker,)),
     Cause("missed crash", ("workers-kept",), same_node=True),
     Cause(START_CRASH, ("phase bring-up", "phase preflight", "phase round")),
     Cause("missed writes", (PHASE, UNDECIDED, "replies", "cleanup", "leaked-services")),
     Cause(
         "missed writes",
         (*_KEEP_RUNNING, "containers-stable", "containers-stopped", "side-effects"),
-        (ev.counted("invariants.creates_lost"),),
+        (ev.counted(lambda run: run.invariants.creates_lost),),
     ),
     Cause("missed replies", ("calls", "reads"), (ev.has(TIMED_OUT), ev.enough_wrong_replies)),
     Cause(
@@ -151,10 +123,10 @@ CAUSES = (
         ("refusals", "rollout", PHASE),
         (ev.replies_were_wrong_about("existence"), ev.replies_were_wrong_from("GetService")),
     ),
-    Cause("missed refusals", ("workers", *_NEED_WORKERS, "containers", PHASE), (ev.workers_were_refused,)),
+    Cause("missed refusals", ("workers", *NEED_WORKERS, "containers", PHASE), (ev.workers_were_refused,)),
     Cause("missed refusals", ("replies",), (ev.has(UNDECIDED),)),
     Cause("missed calls", ("reads",)),
-    Cause("missed calls", _NEED_THE_API, (ev.calls_went_unanswered,)),
+    Cause("missed calls", NEED_THE_API, (ev.calls_went_unanswered,)),
     Cause("missed replicas-missing", ("containers",)),
     Cause("missed workers-kept", ("containers",)),
     Cause("missed containers-noticed", ("failed-records", "containers-running", "containers-died")),
@@ -167,10 +139,10 @@ CAUSES = (
     Cause(
         "missed containers",
         ("rollout",),
-        (ev.has(PHASE), ev.unless(ev.counted("scale.unconverged", "rolling_update.unconverged"))),
+        (ev.has(PHASE), ev.unless(ev.counted(lambda run: run.scale.unconverged or run.rolling_update.unconverged))),
     ),
     Cause("missed containers", ("containers", "workers", "rollout"), (ev.never_settled,)),
-    Cause("missed containers", _NEED_THE_API, (ev.overloaded,)),
+    Cause("missed containers", NEED_THE_API, (ev.overloaded,)),
     # Warren's known defects.
     Cause("defect placement", ("worker-spread",), up_to=Bound("all containers on one worker", lambda _case: 100.0)),
     Cause("defect orphans", ("leaked-containers",)),
@@ -179,7 +151,9 @@ CAUSES = (
     Cause("defect stop-reports", ("failed-records",)),
     # Records that Warren never marked for shutdown stay with any worker.
     Cause(
-        "defect stop-reports", ("leaked-records", "leaked-database"), (ev.unless(ev.counted("settle.fates.untouched")),)
+        "defect stop-reports",
+        ("leaked-records", "leaked-database"),
+        (ev.unless(ev.counted(lambda run: run.settle.fates.untouched)),),
     ),
     Cause(
         "defect reply-size",
@@ -198,7 +172,9 @@ CAUSES = (
         "defect rolling-update",
         ("update-available", "update-one-by-one"),
         up_to=Bound(
-            "all replicas of the updated services", lambda case: case.number("rolling_update.before"), is_ceiling=True
+            "all replicas of the updated services",
+            lambda case: case.measurements.rolling_update.before or 0,
+            is_ceiling=True,
         ),
     ),
     Cause(
@@ -207,7 +183,7 @@ CAUSES = (
         (ev.few_got_the_old_image,),
         up_to=Bound(
             f"{ev.MAX_OLD_IMAGES} services that still run the old image. Most services must finish the update",
-            lambda case: case.number("rolling_update.old_image"),
+            lambda case: case.measurements.rolling_update.old_image or 0,
         ),
     ),
     Cause("defect data-folder", ("containers-running", "containers-stable"), shown_by="start-reason"),
@@ -219,11 +195,11 @@ CAUSES = (
     # Slowness. It explains a wrong count only if something timed out.
     Cause(SLOW_MANAGER, (MATTER_OF_DEGREE,), _DELAYED),
     Cause(SLOW_HARDWARE, _WAIT_FOR_COMMITS, (ev.commits_were_slow, *_DELAYED)),
-    Cause(SLOW_HARDWARE, ("failed-creations",), (ev.commits_were_slow, ev.counted("create.ambiguous"))),
+    Cause(SLOW_HARDWARE, ("failed-creations",), (ev.commits_were_slow, ev.counted(lambda run: run.create.ambiguous))),
     Cause(
         SLOW_HARDWARE,
         ("containers-stable", "side-effects", "workers-kept"),
-        (ev.commits_were_slow, ev.heartbeats_were_late, ev.unless(ev.counted("faults.count"))),
+        (ev.commits_were_slow, ev.heartbeats_were_late, ev.unless(ev.counted(lambda run: run.faults.count))),
     ),
     Cause(STATED_ERROR, (SYMPTOM,), (ev.names_the_family,)),
     Cause(STORED_PROFILE, (MATTER_OF_DEGREE,), (ev.names_the_family,)),

@@ -10,14 +10,15 @@ this file.
 
 from __future__ import annotations
 
-import dataclasses
 import math
 import typing as t
 
 from ..api.known_defects import SEEN
+from ..records.measurements.tree import Measurements
+from ..records.shapes import load
 from . import cause_evidence, cause_table, row_defaults
-from .cause_evidence import CauseCase, Miss
-from .model import Judgement, Tree, as_dict
+from .cause_evidence import CauseCase, Miss, Seen
+from .model import Judgement, as_dict
 
 # The families of related objectives and findings. Causes are listed before their symptoms.
 FAMILIES = (
@@ -58,22 +59,22 @@ def failed_phase(name: str, families: t.Sequence[str] = ()) -> Miss:
     return Miss(f"phase {name}", next(iter(families), ""), frozenset({cause_table.PHASE}))
 
 
-@dataclasses.dataclass(frozen=True)
 class Causes:
     """The table of causes, applied to a run's measurements and to the judgements of its misses."""
 
-    measurements: Tree
-    missed: t.Sequence[t.Mapping[str, object]] = ()
+    def __init__(self, measurements: t.Mapping[str, object], missed: t.Sequence[t.Mapping[str, object]] = ()) -> None:
+        self.measurements = measurements if isinstance(measurements, Measurements) else load(Measurements, measurements)
+        self.missed = missed
 
     def miss(self, entry: t.Mapping[str, object]) -> Miss:
         """Return the Miss that describes a judgement in the table's terms."""
-        name = cause_evidence.objective_id(entry)
+        name, marks = cause_evidence.objective_id(entry), entry.get("marks")
         traits = {
             cause_table.SYMPTOM: family(entry) not in _ROOT_CAUSES,
             cause_table.MATTER_OF_DEGREE: has_trait(entry, "late-work")
             or (entry.get("direction") != "equal" and not has_trait(entry, "bounded-count")),
             cause_table.TIMED_OUT: entry.get("at_least") or cause_evidence.unanswered_calls(entry),
-            cause_table.HOLLOW: "hollow" in cause_evidence.names(entry, "marks"),
+            cause_table.HOLLOW: isinstance(marks, (list, tuple)) and "hollow" in marks,
             cause_table.UNDECIDED: entry.get("verdict") in ("invalid", "inconclusive", "not judged"),
         }
         nodes = cause_evidence.nodes_of(name, self.measurements)
@@ -92,23 +93,24 @@ class Causes:
         effects = cause_evidence.side_effects_of(self.measurements, entry.get("step"))
         if cause_evidence.only_records_were_harmed(effects):
             return cause_table.RECORDS
-        return f"during {effects['phase']}" if effects.get("prompted") else ""
+        return f"during {effects.phase}" if effects.prompted else ""
 
     def rank(self, entry: t.Mapping[str, object]) -> int:
         """Return a miss's rank within its family. Side effects that their step did not prompt are mere symptoms."""
         effects = cause_evidence.side_effects_of(self.measurements, entry.get("step"))
-        is_unprompted = cause_evidence.objective_id(entry) == "side-effects" and effects.get("prompted") == []
+        is_unprompted = cause_evidence.objective_id(entry) == "side-effects" and effects.prompted == []
         return -1 if is_unprompted else row_defaults.kind(entry).get("rank", 0)
 
     def weight(
         self, cause: str, miss: Miss | t.Mapping[str, object], seen: t.Mapping[str, object] | None = None
     ) -> float:
         """Return how well a cause explains a miss, from 0 to about 1. ``seen`` is the run's record of the cause."""
-        case = CauseCase(
-            miss if isinstance(miss, Miss) else self.miss(miss), seen or {}, self.measurements, self.missed
-        )
-        rows = (row for row in cause_table.CAUSES if row.name == cause and _applies(row, case))
-        return max((row.weight * (row.size(case) if row.size else 1.0) for row in rows), default=0.0)
+        case = self.case(miss, seen)
+        return max((row.weight * (row.size(case) if row.size else 1.0) for row in _rows(cause, case)), default=0.0)
+
+    def case(self, miss: Miss | t.Mapping[str, object], seen: t.Mapping[str, object] | None = None) -> CauseCase:
+        described = miss if isinstance(miss, Miss) else self.miss(miss)
+        return CauseCase(described, load(Seen, seen or {}), self.measurements, self.missed)
 
     def explains(
         self, cause: str, miss: Miss | t.Mapping[str, object], seen: t.Mapping[str, object] | None = None
@@ -120,7 +122,7 @@ class Causes:
         cause_miss, effect = self.miss(cause), miss if isinstance(miss, Miss) else self.miss(miss)
         if cause_table.UNDECIDED in cause_miss.traits:  # an uncertain cause explains no undecided miss or failed phase
             effect = effect._replace(traits=effect.traits - {cause_table.UNDECIDED, cause_table.PHASE})
-        cause_record = {**cause, "nodes": list(cause_miss.nodes)}
+        cause_record = Seen(nodes=list(cause_miss.nodes), value=cause.get("value"))
         is_phase = isinstance(miss, Miss) and cause_table.PHASE in miss.traits
         is_alike = cause_miss.family == effect.family and (is_phase or cause_miss.topic == effect.topic)
         return is_alike or any(
@@ -128,23 +130,29 @@ class Causes:
         )
 
     def is_overloaded(self) -> bool:
-        return cause_evidence.overloaded(CauseCase(Miss(""), {}, self.measurements, self.missed))
+        return cause_evidence.overloaded(self.case(Miss("")))
 
 
-def _applies(row: cause_table.Cause, case: CauseCase) -> bool:
-    miss = case.miss
-    if row.same_node and not (miss.nodes and miss.nodes <= cause_evidence.names(case.seen, "nodes")):
-        return False
-    terms = {miss.name, miss.family, miss.topic, *miss.traits}
-    is_listed = any(name in terms or ("." in name and name in miss.path) for name in row.explains)
-    return is_listed and all(need(case) for need in row.needs)
+def _rows(cause: str, case: CauseCase) -> t.Iterator[cause_table.Cause]:
+    """Yield the rows of a cause that explain the case's miss."""
+    for row in cause_table.CAUSES:
+        is_listed = row.name == cause and case.miss.is_among(row.explains)
+        is_there = not row.same_node or case.miss.is_on(case.seen.nodes)
+        if is_listed and is_there and all(need(case) for need in row.needs):
+            yield row
+
+
+def _defect_case(defect: str, miss: t.Mapping[str, object], results: t.Mapping[str, object]) -> CauseCase | None:
+    """Return the case of a known defect as the cause of a miss, or None if the stored run did not see the defect."""
+    table = Causes(as_dict(results.get("measurements")))
+    sighting = table.measurements.defects.get(defect)
+    return table.case(miss, sighting) if sighting and sighting.state == SEEN else None
 
 
 def defect_explains(defect: str, miss: t.Mapping[str, object], results: t.Mapping[str, object]) -> bool:
     """Return whether a stored run saw a known defect, and whether that explains the judgement ``miss`` of the run."""
-    measurements = as_dict(results.get("measurements"))
-    sighting = as_dict(as_dict(measurements.get("defects")).get(defect))
-    return sighting.get("state") == SEEN and Causes(measurements).explains(f"defect {defect}", miss, sighting)
+    case = _defect_case(defect, miss, results)
+    return case is not None and any(_rows(f"defect {defect}", case))
 
 
 class Amounts(t.NamedTuple):
@@ -154,12 +162,10 @@ class Amounts(t.NamedTuple):
 
 def defect_amounts(defect: str, miss: Judgement, results: t.Mapping[str, object]) -> Amounts | None:
     """Return how much of a miss ``defect`` can explain, or None if the run did not see it or it has no bound."""
-    measurements = as_dict(results.get("measurements"))
-    sighting = as_dict(as_dict(measurements.get("defects")).get(defect))
-    if sighting.get("state") != SEEN or miss["value"] is None or miss["limit"] is None:
+    case = _defect_case(defect, miss, results)
+    if case is None or miss["value"] is None or miss["limit"] is None:
         return None
-    case = CauseCase(Causes(measurements).miss(miss), sighting, measurements, ())
-    rows = (row for row in cause_table.CAUSES if row.name == f"defect {defect}" and _applies(row, case))
+    rows = _rows(f"defect {defect}", case)
     bound = max((row.up_to for row in rows if row.up_to), key=lambda bound: bound.amount(case), default=None)
     if bound is None:
         return None
@@ -184,7 +190,7 @@ def blocks_later_steps(entry: Judgement) -> bool:
 
 
 def group_by_cause(
-    missed: t.Sequence[Judgement], leading: str = "", measurements: Tree | None = None
+    missed: t.Sequence[Judgement], leading: str = "", measurements: t.Mapping[str, object] | None = None
 ) -> list[list[Judgement]]:
     """Group missed objectives by their likely cause.
 

@@ -9,7 +9,7 @@ import typing as t
 
 from ..text.units import all_of, number, quantity, truncate_list
 from . import causes
-from .cause_table import NOT_UNDONE, UNPROVEN
+from .blame import NOT_UNDONE, UNPROVEN
 from .model import Conclusion, Judgement, RunVerdict, Verdict, as_dict
 from .validity import audit_reasons
 

@@ -1,20 +1,29 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decide whether the generator or a busy host, and not Warren, may have caused a verdict."""
+"""Gather what the test bed may have done to a verdict, and ask blame.py whether that explains it."""
 
 from __future__ import annotations
 
 import dataclasses
+from collections.abc import Iterator
 
 from ..api.errors import other_than_timeouts
+from ..records.audit import BedFailure, RunAudit
+from ..records.measurements.tree import Measurements
+from ..records.shapes import load
 from ..stats.starvation import OWN_PROCESSES, is_starved
 from ..text.units import dimension
+from .blame import Fact, facts_of, holding, is_of_test_bed
+from .cause_evidence import Miss
 from .causes import Causes, family
 from .limits import LimitCheck
 from .measured import Measured, format_value, parse_measurement, percentile_to_maximum
 from .model import Tree, Verdict, as_dict
 from .rows import ValidObjective, search
+
+Suspicion = tuple[Fact, str]
+"""Facts about the test bed, and the words for them."""
 
 
 def audit_reasons(audit: object) -> list[str]:
@@ -49,11 +58,20 @@ def why_invalid(
 
     The load generator may have added delay or sent less load than planned, or a host may have been short of CPU.
     """
-    if verdict != "pass" and not row.size and (failure := _bed_failure(row, measurements, audit)):
-        return failure
-    if check.fails(measured.value) and (excuse := _busy_host_reason(row, measurements, audit, check, measured)):
-        return excuse
-    return _generator_reason(row, measurements, audit, check, measured, verdict) or ""
+    lag = _generator_reason(row, measurements, audit, check, measured, verdict)
+    if verdict == "pass" and not (lag or check.fails(measured.value)):
+        return ""
+    table, run_audit = Causes(measurements), load(RunAudit, as_dict(audit))
+    miss, run = table.miss(vars(row)), table.measurements
+    suspicions: list[Suspicion] = []
+    if verdict != "pass" and not row.size:
+        suspicions += _bed_failures(miss, run_audit)
+    if check.fails(measured.value):
+        suspicions += _starved_phases(miss, run)
+        suspicions += _waits(row, run, run_audit, check, measured)
+    if lag:
+        suspicions.append((Fact.GENERATOR_LAGGED, lag))
+    return next((text for facts, text in suspicions if is_of_test_bed(miss, facts)), "")
 
 
 def _generator_reason(
@@ -105,59 +123,57 @@ def _delay_could_explain(verdict: Verdict, check: LimitCheck, measured: Measured
     return True
 
 
-def _bed_failure(row: ValidObjective, measurements: Tree, audit: object) -> str:
-    """Return the failure of the test bed that explains the miss of an objective, or ""."""
-    failure = as_dict(as_dict(audit).get("test_bed"))
-    while failure and not Causes(measurements).explains(str(failure["kind"]), vars(row), failure):
-        failure = as_dict(failure.get("also"))
-    return str(failure.get("failure", ""))
+def _bed_failures(miss: Miss, audit: RunAudit) -> Iterator[Suspicion]:
+    failure: BedFailure | None = audit.test_bed
+    while failure:
+        yield facts_of(failure, miss), failure.failure
+        failure = failure.also
 
 
-def _busy_host_reason(
-    row: ValidObjective, measurements: Tree, audit: object, check: LimitCheck, measured: Measured
-) -> str:
-    """Return a message if a CPU shortage on the host explains why the value violates its limit, else ""."""
-    for phase, figures in measurements.items():
-        shortage = as_dict(figures).get("cpu_shortage")
-        if shortage and Causes(measurements).explains(f"starved {phase}", vars(row)):
-            return str(shortage)
-    managers = as_dict(as_dict(audit).get("managers"))
-    counts_answers = row.path == "latency.ok"
-    measured_wait = search("latency.response_time.max.starved", measurements) if counts_answers else measured.starved
-    wait_fraction = managers.get("disturbed") if measured_wait is None else measured_wait
-    if not wait_fraction or not isinstance(wait_fraction, (int, float)):
-        return ""
-    wait_fraction = min(wait_fraction, 1 - _sleeping_share(row, measurements))
-    if counts_answers:
-        explained = not other_than_timeouts(as_dict(measurements.get("latency"))) and (
-            measured_wait is None or is_starved(wait_fraction, unfinished=True)
-        )
-    else:
-        explained = (
-            _is_cpu_sensitive(row) and check.verdict(_without_cpu_wait(row, measured, wait_fraction))[0] != "fail"
-        )
-    if not explained:
-        return ""
-    if measured_wait is None:
-        return str(managers["disturbance"])
-    culprit = OWN_PROCESSES if search("resources.small_host", measurements) else "other programs or the hypervisor"
-    return f"for {wait_fraction:.0%} of that time, a manager waited for a CPU that {culprit} took"
-
-
-def _sleeping_share(row: ValidObjective, measurements: Tree) -> float:
-    """Return the fraction of their time that the row's calls slept in Warren. Waiting for a CPU cannot explain that."""
-    name, sites = family({"id": row.id, "family": row.family}), measurements.get("sites")
-    rpcs_by_family = {
-        "calls": as_dict(search("latency.mix", measurements)),
-        "reads": ("ListServices",),
-        "creates": ("CreateService",),
+def _starved_phases(miss: Miss, run: Measurements) -> Iterator[Suspicion]:
+    phases = {
+        "await": run.await_.cpu_shortage,
+        "scale": run.scale.cpu_shortage,
+        "rolling_update": run.rolling_update.cpu_shortage,
+        "cleanup": run.cleanup.cpu_shortage,
+        "loss": run.loss.cpu_shortage,
+        "probe": run.probe.cpu_shortage,
+        "rpcs": run.rpcs.cpu_shortage,
     }
-    shares = (
-        float(str(site["share"])) / 100
-        for site in map(as_dict, sites if isinstance(sites, list) else ())
-        if site.get("state") == "sleeping" and site.get("rpc") in rpcs_by_family.get(name, ())
+    for name, shortage in phases.items():
+        if shortage:
+            facts = {Fact.STARVED_IN_ITS_PHASE: f"{name}." in miss.path, Fact.STARVED_IN_AWAIT: name == "await"}
+            yield holding(facts), shortage
+
+
+def _waits(
+    row: ValidObjective, run: Measurements, audit: RunAudit, check: LimitCheck, measured: Measured
+) -> Iterator[Suspicion]:
+    """Yield the managers' wait for a CPU during the measurement or, if that is unknown, during the run."""
+    counts_answers = row.path == "latency.ok"
+    own_wait = run.latency.response_time.max.starved if counts_answers else measured.starved
+    wait = audit.managers.disturbed if own_wait is None else own_wait
+    if not wait:
+        return
+    wait = min(wait, 1 - _sleeping_share(row, run))
+    verdict_without_wait = check.verdict(_without_cpu_wait(row, measured, wait))[0]
+    facts = {
+        Fact.STARVED_IN_CALLS: counts_answers and (own_wait is None or is_starved(wait, unfinished=True)),
+        Fact.OTHER_ERRORS: other_than_timeouts(run.latency),
+        Fact.MET_WITHOUT_WAIT: _is_cpu_sensitive(row) and verdict_without_wait != "fail",
+    }
+    culprit = OWN_PROCESSES if run.resources.small_host else "other programs or the hypervisor"
+    text = f"for {wait:.0%} of that time, a manager waited for a CPU that {culprit} took"
+    yield holding(facts), audit.managers.disturbance if own_wait is None else text
+
+
+def _sleeping_share(row: ValidObjective, run: Measurements) -> float:
+    """Return the fraction of their time that the row's calls slept in Warren. Waiting for a CPU cannot explain that."""
+    name = family(vars(row))
+    rpcs = {"calls": run.latency.mix, "reads": ("ListServices",), "creates": ("CreateService",)}.get(name, ())
+    return (
+        max((site.share or 0 for site in run.sites if site.state == "sleeping" and site.rpc in rpcs), default=0) / 100
     )
-    return max(shares, default=0.0)
 
 
 def _is_cpu_sensitive(row: ValidObjective) -> bool:

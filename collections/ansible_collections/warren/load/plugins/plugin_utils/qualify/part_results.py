@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils.judge.cause_table import NO_LIMITS
+from ...module_utils.judge.blame import NO_LIMITS
 from ...module_utils.judge.rows import ObjectiveError
 from ...module_utils.records.measurements.tree import Measurements
 from ..ansible_glue import shell

@@ -10,8 +10,9 @@ from collections.abc import Callable, Iterator, Sequence
 
 from ...module_utils.api.known_defects import DEFECTS
 from ...module_utils.judge import cause_evidence, causes
+from ...module_utils.judge.blame import NOT_UNDONE
 from ...module_utils.judge.cause_evidence import Miss
-from ...module_utils.judge.cause_table import NOT_UNDONE, START_CRASH
+from ...module_utils.judge.cause_table import START_CRASH
 from ...module_utils.judge.model import Judgement, Verdict
 from ...module_utils.text.units import all_of, pluralize
 from ..explain.families.findings import LAST_PHASES

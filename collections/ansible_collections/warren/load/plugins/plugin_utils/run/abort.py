@@ -15,7 +15,7 @@ from pathlib import Path
 
 from ansible.errors import AnsibleError
 
-from ...module_utils.judge.cause_table import FULL_DISK
+from ...module_utils.judge.blame import FULL_DISK
 from ...module_utils.node.state.state_folder import is_disk_full
 from .reserve import NO_SPACE
 from .run import Run

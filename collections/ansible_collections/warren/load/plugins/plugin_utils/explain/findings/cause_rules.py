@@ -171,7 +171,9 @@ def _state(site: Measurements) -> str:
 
 @about("containers")
 def scheduler_stalls(evidence: Evidence) -> Iterator[Finding]:
-    if "scheduler-latency" in evidence.missed and (waits := cause_evidence.scheduling_outlier(evidence.measurements)):
+    if "scheduler-latency" in evidence.missed and (
+        waits := cause_evidence.scheduling_outlier(evidence.causes.measurements)
+    ):
         median, longest = (quantity(seconds, "s") for seconds in waits)
         detail = f"half of the probe services were placed within {median}, but the slowest took {longest}"
         yield Finding("scheduler-stalls", "warning", f"The scheduler stalls at times: {detail}")

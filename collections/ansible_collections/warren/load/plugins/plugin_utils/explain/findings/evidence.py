@@ -225,7 +225,7 @@ class Evidence:
 
     def stuck_on_workers(self) -> bool:
         """Return whether most containers that missed the wait's deadline were placed early, but not started."""
-        return cause_evidence.stuck_on_workers(self.measurements)
+        return cause_evidence.stuck_on_workers(self.causes.measurements)
 
     def explained_by(self, cause: str, facts: t.Mapping[str, object] | None = None) -> list[cause_evidence.Miss]:
         """Return the failed and undecided objectives that a cause in the table explains."""

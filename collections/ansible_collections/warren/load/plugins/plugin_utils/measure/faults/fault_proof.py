@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ....module_utils.judge.cause_table import NOT_UNDONE, UNPROVEN
+from ....module_utils.judge.blame import NOT_UNDONE, UNPROVEN
 from ....module_utils.node.faults.fault_kinds import FATAL
 from ....module_utils.node.faults.kind import MissedFault
 from ....module_utils.records.measurement import require, rows_at, text_at, texts_at, tree_at

@@ -12,6 +12,8 @@ import typing as t
 from collections.abc import Iterator
 
 from ....module_utils.api.timers import HEARTBEAT
+from ....module_utils.judge import blame
+from ....module_utils.judge.blame import Fact
 from ....module_utils.records.host_report import HostFacts, memory_for_containers
 from ....module_utils.records.measurement import rows_at, text_at, texts_at, tree_at, value_at
 from ....module_utils.text.host_trouble import TEMPORARY_FOLDER_ADVICE, by_reason
@@ -36,15 +38,8 @@ def announce(run: Run, host: StageHost, step_id: str, status: Result) -> None:
 
 
 def find(run: Run, host: StageHost) -> None:
-    """Record the lost hosts, except those that a fault hit or Warren exhausted. ``host`` is the generator."""
-    suspects = list(_unreachable(run))
-    if suspects:
-        targets = {fault["target"] for fault in faults.injected_faults(run)}
-        suspects = [
-            suspect
-            for suspect in suspects
-            if targets.isdisjoint([*suspect["managers"], *suspect["workers"]]) and not _was_exhausted(run, suspect)
-        ]
+    """Record the lost hosts that are the test bed's fault. ``host`` is the generator."""
+    suspects = [suspect for suspect in _unreachable(run) if blame.is_of_test_bed(blame.INCIDENT, _facts(run, suspect))]
     lost = _silent(run, host, suspects)
     if len(lost) < len(suspects):  # a host that has only just gone has not missed its heartbeats yet
         host.sleep(_silence(run))
@@ -69,6 +64,12 @@ def _unreachable(run: Run) -> Iterator[LostHost]:
             workers = [node for node in run.state.preflight.get("workers_ready", ()) if node in nodes]
             if managers or workers:
                 yield LostHost(name=name, cause=trouble.cause, managers=managers, workers=workers)
+
+
+def _facts(run: Run, suspect: LostHost) -> Fact:
+    targets = {fault["target"] for fault in faults.injected_faults(run)}
+    was_hit = not targets.isdisjoint([*suspect["managers"], *suspect["workers"]])
+    return blame.holding({Fact.FAULT_TARGET: was_hit, Fact.EXHAUSTED: _was_exhausted(run, suspect)})
 
 
 def _was_exhausted(run: Run, suspect: LostHost) -> bool:

@@ -14,8 +14,10 @@ import os
 import tempfile
 from pathlib import Path
 
-from ....module_utils.judge.cause_table import NO_CONTAINERS
+from ....module_utils.judge.blame import NO_CONTAINERS
 from ....module_utils.node.system import namespaces
+from ....module_utils.records.audit import BedFailure, StepAudit
+from ....module_utils.records.step import StepRecord
 from ...report.wording import sentence
 from ...settings.cluster_facts import SLEEP_IMAGE
 from ..run import Run
@@ -83,10 +85,11 @@ def measurements(run: Run) -> Result:
     return {"container_trial": {"passed": not any(trial["error"] for trial in trials), "error": obstacle}}
 
 
-def record(run: Run) -> Result:
-    """Return the record from which measure/bed_failures.py learns that an unexplained failure ended the run, or {}."""
+def record(run: Run) -> StepRecord:
+    """Return the record that reports an unexplained failure as the test bed's. It is empty if none ended the run."""
     errors = [trial["error"] for trial in run.state.container_trials.values() if not trial["obstacle"]]
     error = next(filter(None, errors), None)
     if error is None or run.state.plan:
-        return {}
-    return {"audit": {"test_bed": {"kind": NO_CONTAINERS, "failure": f"{_FAILURE}: {error.rstrip('.')}", "remedy": ""}}}
+        return StepRecord()
+    failure = BedFailure(kind=NO_CONTAINERS, failure=f"{_FAILURE}: {error.rstrip('.')}", remedy="")
+    return StepRecord(audit=StepAudit(test_bed=failure))

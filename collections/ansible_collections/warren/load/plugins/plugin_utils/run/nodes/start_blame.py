@@ -1,11 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decide whether the build is to blame for a cluster that did not come up.
-
-It is, if this run started the cluster and a node did not start, join or answer a valid call. Whatever the user's
-settings, machine or network can explain stays an error.
-"""
+"""Gather the facts about a cluster that did not come up, from which judge/blame.py decides whose fault that is."""
 
 from __future__ import annotations
 
@@ -13,9 +9,13 @@ import re
 import typing as t
 
 from ....module_utils.api.errors import from_message
-from ....module_utils.judge.cause_table import BUSY_START
+from ....module_utils.judge import blame
+from ....module_utils.judge.blame import Fact
 from ....module_utils.node import symptoms
-from ....module_utils.records.measurement import text_at
+from ....module_utils.records.audit import BedFailure, StepAudit
+from ....module_utils.records.measurements import start
+from ....module_utils.records.record import ABSENT
+from ....module_utils.records.step import StepRecord
 from ...measure.processes import start_crashes
 from ...settings.public_variables import public_variables
 from ..state import FailedStart, Result
@@ -49,7 +49,7 @@ def record(run: Run, result: Result, *, is_worker: bool = False) -> None:
         result = next(failed_items, result)
         is_process = "log_tail" in result
         is_node = is_worker or run.host in run.settings["manager_hosts"]
-        node = text_at(result, "_crash.node") or (run.host if is_node else "hollow-workers")
+        node = (result.get("_crash") or {}).get("node") or (run.host if is_node else "hollow-workers")
         run.state.failed_starts[run.host if is_process or is_worker else f"calls of {run.host}"] = FailedStart(
             node=node if is_process else "",
             is_worker=is_worker and is_process,
@@ -62,12 +62,8 @@ def record(run: Run, result: Result, *, is_worker: bool = False) -> None:
 def without_advice(run: Run, result: Result) -> Result:
     """Record a failed preflight check, and return it. If the build is to blame, its message advises no setting."""
     record(run, result)
-    failures = _failures(run, has_failed=True)
-    return (
-        result | {"msg": f"{result['_symptom']['text']}."}
-        if result.get("_symptom") and _is_the_build(run, failures)
-        else result
-    )
+    observed = result.get("_symptom")
+    return result | {"msg": f"{observed['text']}."} if observed and _is_the_build(run, _failures(run)) else result
 
 
 def read_manager_log(run: Run, host: StageHost, _name: str) -> None:
@@ -78,60 +74,56 @@ def read_manager_log(run: Run, host: StageHost, _name: str) -> None:
     run.state.manager_log = host.call("_process", {**files, "state": "queried"}).get("_log_tail", [])
 
 
-def measurement(run: Run) -> Result:
-    """Return ``measurements.start`` if the build kept the run from beginning, or else {}."""
-    failures = _failures(run)
+def measurement(run: Run) -> start.FailedStart:
+    """Return ``measurements.start``, which is empty unless the build kept the run from beginning."""
+    failures = _failures(run) if _has_failed(run) else []
     if not _is_the_build(run, failures):
-        return {}
+        return start.FailedStart()
     failure = failures[0]
     observed = t.cast(symptoms.Symptom, failure["symptom"])
-    culprit = "create" if observed["call"] == "CreateService" else "cluster"
-    if failure["is_worker"] and _is_warren(run, failure):
-        culprit = "workers"
+    is_worker = failure["is_worker"] and _is_warren(run, failure)
+    is_create = observed["call"] == "CreateService"
     is_hollow = failure["node"] and not _is_warren(run, failure)
     logs = {failure["node"]: failure["log"]} if failure["node"] else {}
     logs.setdefault(run.settings["manager_hosts"][0], run.state.manager_log)
     ends = {node: list(dict.fromkeys(filter(None, map(str.strip, log))))[-LOG_LINES:] for node, log in logs.items()}
-    return {
-        culprit: 1,
-        "text": "The manager did not accept the hollow workers" if is_hollow else observed["text"],
-        "logs": [{"node": node, "lines": lines} for node, lines in ends.items() if lines],
-    }
-
-
-def bed_record(run: Run) -> Result:
-    """Return the record from which measure/bed_failures.py learns that a busy host explains the failure, or {}."""
-    for observed in (failure["symptom"] for failure in _failures(run) if _was_busy(failure)):
-        if observed:
-            failure = f"{observed['text']}, while its host had a load of {observed['load']:.0f} per CPU"
-            remedy = "Run again when no other program uses the host."
-            return {"audit": {"test_bed": {"kind": BUSY_START, "failure": failure, "remedy": remedy}}}
-    return {}
-
-
-def _failures(run: Run, *, has_failed: bool = False) -> list[FailedStart]:
-    """Return what kept a cluster that this run founded from coming up, if no known defect did."""
-    state = run.state
-    founded = state.manager_starts.get("attempts") or state.failed_starts.keys() & set(
-        run.settings["manager_hosts"][:1]
+    return start.FailedStart(
+        cluster=ABSENT if is_worker or is_create else 1,
+        workers=1 if is_worker else ABSENT,
+        create=1 if is_create else ABSENT,
+        text="The manager did not accept the hollow workers" if is_hollow else observed["text"],
+        logs=[start.LogEnd(node=node, lines=lines) for node, lines in ends.items() if lines],
     )
-    has_failed = has_failed or not run.broken.keys().isdisjoint(PHASES)
-    if state.plan or run.settings["simulated"] or not (run.settings["ours"] and founded and has_failed):
-        return []
-    crashes = list(state.start_crashes.values())
-    if state.failed_joins or any(crash["known"] or crash.get("full_disk") for crash in crashes):
-        return []
-    failures = list(state.failed_starts.values())
+
+
+def bed_record(run: Run) -> StepRecord:
+    """Return the record that reports a busy host as the test bed's failure. It is empty if there was none."""
+    for failure in _failures(run) if _has_failed(run) else ():
+        if (observed := failure["symptom"]) and _cause(run, failure) == blame.BUSY_START:
+            text = f"{observed['text']}, while its host had a load of {observed['load']:.0f} per CPU"
+            remedy = "Run again when no other program uses the host."
+            return StepRecord(audit=StepAudit(test_bed=BedFailure(kind=blame.BUSY_START, failure=text, remedy=remedy)))
+    return StepRecord()
+
+
+def _has_failed(run: Run) -> bool:
+    return not (run.state.plan or run.broken.keys().isdisjoint(PHASES))
+
+
+def _failures(run: Run) -> list[FailedStart]:
+    """Return what kept the cluster from coming up."""
+    failures = list(run.state.failed_starts.values())
+    crash = next(iter(run.state.start_crashes.values()), None)
     # A crash explains the calls that failed after it.
-    if crashes and not any(failure["node"] == crashes[0]["node"] for failure in failures):
-        crash = crashes[0]
-        if not (crash["stack"] or crash["code"]):  # nobody saw why it ended, so it may have been killed
-            return []
-        observed = symptoms.Symptom(kind=symptoms.EXITED, text=start_crashes.title(crash), call="", load=0.0)
-        is_worker = crash["node"] in run.settings["worker_hosts"]
+    if crash and not any(failure["node"] == crash["node"] for failure in failures):
+        exited = symptoms.Symptom(kind=symptoms.EXITED, text=start_crashes.title(crash), call="", load=0.0)
         return [
             FailedStart(
-                node=crash["node"], is_worker=is_worker, symptom=observed, code=crash["code"], log=crash["last_lines"]
+                node=crash["node"],
+                is_worker=crash["node"] in run.settings["worker_hosts"],
+                symptom=exited if crash["stack"] or crash["code"] else None,
+                code=crash["code"],
+                log=list(crash["last_lines"]),
             )
         ]
     # If anything else failed, the run had been allowed to go on without the workers that are missing.
@@ -141,7 +133,11 @@ def _failures(run: Run, *, has_failed: bool = False) -> list[FailedStart]:
 
 
 def _is_the_build(run: Run, failures: list[FailedStart]) -> bool:
-    return bool(failures) and all(_can_be_the_build(run, failure) and not _was_busy(failure) for failure in failures)
+    return {_cause(run, failure) for failure in failures} == {blame.BUILD}
+
+
+def _cause(run: Run, failure: FailedStart) -> str:
+    return blame.decide(blame.FAILED_START, _facts_of_run(run) | _facts_of_failure(run, failure)).cause
 
 
 def _is_warren(run: Run, failure: FailedStart) -> bool:
@@ -150,39 +146,46 @@ def _is_warren(run: Run, failure: FailedStart) -> bool:
     return failure["node"] in nodes.difference(run.settings["hollow_hosts"])
 
 
-def _can_be_the_build(run: Run, failure: FailedStart) -> bool:
-    observed = failure["symptom"]
-    if observed is None or failure["code"] in _FOREIGN_EXITS:
-        return False
-    # A sound node also warns of ports that it can do without, so only its errors and its last line count.
-    errors = [line for line in failure["log"] if line.startswith(("Error", "fatal error"))]
-    last_words = "\n".join([*errors, *failure["log"][-1:]])
-    if _MACHINE.search(f"{observed['text']}\n{last_words}"):
-        return False
-    is_warren = _is_warren(run, failure)
-    if _has_connection_settings(run) and not (is_warren and observed["kind"] == symptoms.EXITED):
-        return False
-    if failure["node"] and not is_warren and not any(map(from_message, failure["log"][-LOG_LINES:])):
-        return False  # a hollow worker that quotes no reply of Warren's has failed by itself
-    if observed["kind"] == symptoms.NO_WORKERS:
-        return bool(run.settings["hollow_workers"] or run.settings["worker_hosts"] or run.settings["_hybrid"])
-    if failure["is_worker"] and any("containerd" in line for line in errors):
-        trial = run.state.container_trials.get(failure["node"])
-        return trial is not None and trial["error"] is None
-    if run.settings["_embedded"] or failure["node"] == run.settings["manager_hosts"][0]:
-        return True
-    # Between the user's hosts, the network may fail, and an address may be a name that no certificate has.
-    has_no_reply = observed["kind"] in (symptoms.TIMED_OUT, symptoms.NO_CONNECTION)
-    return not (has_no_reply or _NETWORK.search(last_words) or "x509" in last_words)
-
-
-def _has_connection_settings(run: Run) -> bool:
+def _facts_of_run(run: Run) -> Fact:
+    settings, state = run.settings, run.state
+    founded = state.manager_starts.get("attempts") or state.failed_starts.keys() & set(settings["manager_hosts"][:1])
+    if settings["simulated"] or not (settings["ours"] and founded):
+        return Fact.NOT_OUR_START
     variables, templar, loader = run.variables.context
-    return any(map(public_variables(templar, loader, variables).is_from_user, _CONNECTION))
+    crashes = list(state.start_crashes.values())
+    return blame.holding(
+        {
+            Fact.KNOWN_CRASH: state.failed_joins or any(crash["known"] for crash in crashes),
+            Fact.DISK_FULL: any(crash.get("full_disk") for crash in crashes),
+            Fact.WORKERS_PLANNED: settings["hollow_workers"] or settings["worker_hosts"] or settings["_hybrid"],
+            Fact.CONNECTION_SET: any(map(public_variables(templar, loader, variables).is_from_user, _CONNECTION)),
+        }
+    )
 
 
-def _was_busy(failure: FailedStart) -> bool:
-    observed = failure["symptom"]
-    if observed is None or observed["load"] <= MAX_LOAD:
-        return False
-    return observed["kind"] == symptoms.TIMED_OUT or bool(_NETWORK.search("".join(failure["log"][-1:])))
+def _facts_of_failure(run: Run, failure: FailedStart) -> Fact:
+    observed, node, log = failure["symptom"], failure["node"], failure["log"]
+    if observed is None:
+        return Fact.UNOBSERVED
+    kind, is_warren, trial = observed["kind"], _is_warren(run, failure), run.state.container_trials.get(node)
+    # A sound node also warns of ports that it can do without, so only its errors and its last line count.
+    errors = [line for line in log if line.startswith(("Error", "fatal error"))]
+    last_words = "\n".join([*errors, *log[-1:]])
+    has_no_reply = kind in (symptoms.TIMED_OUT, symptoms.NO_CONNECTION)
+    return blame.holding(
+        {
+            Fact.HOLLOW_WORKER: node and not is_warren,
+            Fact.ACROSS_HOSTS: not run.settings["_embedded"] and node not in run.settings["manager_hosts"][:1],
+            Fact.KILLED: failure["code"] in _FOREIGN_EXITS,
+            Fact.NODE_EXITED: is_warren and kind == symptoms.EXITED,
+            Fact.TIMED_OUT: kind == symptoms.TIMED_OUT or any(map(_NETWORK.search, log[-1:])),
+            # An address may also be a name that no certificate has.
+            Fact.NO_CONNECTION: has_no_reply or _NETWORK.search(last_words) or "x509" in last_words,
+            Fact.NO_WORKERS: kind == symptoms.NO_WORKERS,
+            Fact.QUOTES_REPLY: any(map(from_message, log[-LOG_LINES:])),
+            Fact.SYSTEM_ERROR: _MACHINE.search(f"{observed['text']}\n{last_words}"),
+            Fact.CONTAINERD_ERROR: failure["is_worker"] and any("containerd" in line for line in errors),
+            Fact.OVERLOADED: observed["load"] > MAX_LOAD,
+            Fact.TRIAL_PASSED: trial and trial["error"] is None,
+        }
+    )

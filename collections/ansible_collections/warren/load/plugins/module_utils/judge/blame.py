@@ -1,0 +1,188 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The table that decides whose fault something is: Warren's, the test bed's or the user's.
+
+Other code gathers facts about a failed start, an incident or a miss, and calls decide(). The first row that is about
+that subject, and whose facts all hold, decides. Warren's fault is a `fail`, the test bed's makes a miss `invalid`, and
+the user's is an error. cause_table.py then says which of Warren's faults explain each other.
+"""
+
+from __future__ import annotations
+
+import enum
+import typing as t
+from collections.abc import Mapping
+
+from ..records.audit import BedFailure
+from .cause_evidence import Miss
+from .cause_table import HOLLOW, NEED_THE_API, NEED_WORKERS, SYMPTOM
+
+# The failures of the test bed, as `audit.test_bed.kind` names them. An unproven fault has no row: it explains nothing.
+FULL_DISK, OWN_PROCESS, FOREIGN_SERVICES = "disk", "process", "foreign"
+LOST_HOST = "host"  # neither Ansible nor Warren reaches it any more
+NO_CONTAINERS, NO_LIMITS = "containers", "limits"  # a host cannot start a container, or cannot apply its limits
+BUSY_START = "busy-start"  # a node was not ready in time, on an overloaded host
+UNPROVEN, NOT_UNDONE = "unproven-fault", "active-fault"
+# The other causes.
+BUILD, KNOWN_DEFECT = "build", "known defect"
+MACHINE, NETWORK, BUSY_HOST, GENERATOR = "machine", "network", "busy host", "generator"
+SETTING, THEIR_CLUSTER, FAULT = "setting", "their cluster", "fault"
+
+FAILED_START = Miss("a failed start")
+INCIDENT = Miss("an incident")  # a full disk, a lost host, or the exit of one of our processes
+
+
+class Party(enum.Enum):
+    WARREN = enum.auto()
+    TEST_BED = enum.auto()
+    USER = enum.auto()
+
+
+class Fact(enum.Flag):
+    # What failed to start.
+    NOT_OUR_START = enum.auto()  # the run did not found the cluster, or it is the simulator
+    HOLLOW_WORKER = enum.auto()
+    ACROSS_HOSTS = enum.auto()  # it needs the network between the user's hosts
+    # How it failed.
+    UNOBSERVED = enum.auto()  # it was never run, or nobody saw why it ended
+    KILLED = enum.auto()  # from outside, or it cannot be executed on its host
+    NODE_EXITED = enum.auto()
+    KNOWN_CRASH = enum.auto()
+    TIMED_OUT = enum.auto()
+    NO_CONNECTION = enum.auto()
+    NO_WORKERS = enum.auto()
+    QUOTES_REPLY = enum.auto()
+    SYSTEM_ERROR = enum.auto()  # from the kernel, the loader or the flag parser
+    CONTAINERD_ERROR = enum.auto()
+    # Its circumstances.
+    OVERLOADED = enum.auto()
+    TRIAL_PASSED = enum.auto()  # its host ran a container without Warren
+    WORKERS_PLANNED = enum.auto()
+    CONNECTION_SET = enum.auto()  # by the user
+
+    # What broke.
+    DISK_FULL = enum.auto()
+    PROCESS_DIED = enum.auto()  # one of ours
+    HOST_LOST = enum.auto()
+    LIMITS_UNAPPLIED = enum.auto()
+    SERVICES_FOREIGN = enum.auto()
+    FAULT_ACTIVE = enum.auto()
+    # Why, and where.
+    FAULT_TARGET = enum.auto()
+    EXHAUSTED = enum.auto()  # Warren or its containers used up the disk or the memory
+    ON_ITS_NODES = enum.auto()  # it hit every node of the miss
+    OF_MANAGER = enum.auto()
+    OF_WORKER = enum.auto()
+    OF_GENERATOR = enum.auto()
+    HAD_CONTAINERS = enum.auto()
+    NO_WORKER_LEFT = enum.auto()
+
+    # A lack of CPU: a manager or the hollow workers waited for one at least half of the time.
+    STARVED_IN_ITS_PHASE = enum.auto()
+    STARVED_IN_AWAIT = enum.auto()
+    STARVED_IN_CALLS = enum.auto()
+    OTHER_ERRORS = enum.auto()  # than timeouts
+    MET_WITHOUT_WAIT = enum.auto()  # without the managers' wait for a CPU, the value would not fail
+    GENERATOR_LAGGED = enum.auto()  # enough to change the verdict
+
+
+NOTHING = Fact(0)
+WARREN, TEST_BED, USER = Party
+
+
+class Blame(t.NamedTuple):
+    about: tuple[str, ...]
+    """Objectives, families, traits, or parts of a measurement's path, which have a dot. If empty, any subject."""
+    facts: Fact
+    party: Party
+    cause: str
+    unless: Fact = NOTHING
+    """The row does not apply if one of these holds."""
+
+
+_START, _INCIDENT, _ANY = (FAILED_START.name,), (INCIDENT.name,), ()
+_RAN_THERE = tuple(name for name in NEED_WORKERS if name not in ("left-on-hosts", "leaked-containers"))
+_UNFINISHED = (
+    *("await.", "scale.unconverged", "rolling_update.unconverged", "cleanup.containers_left", "loss.missing"),
+    *("probe.writes.outages", "rpcs.refused"),
+)
+
+TABLE = (
+    # A cluster that does not come up.
+    Blame(_START, Fact.NOT_OUR_START, USER, THEIR_CLUSTER),
+    Blame(_START, Fact.KNOWN_CRASH, WARREN, KNOWN_DEFECT),
+    Blame(_START, Fact.DISK_FULL, TEST_BED, FULL_DISK),
+    Blame(_START, Fact.TIMED_OUT | Fact.OVERLOADED, TEST_BED, BUSY_START),
+    Blame(_START, Fact.UNOBSERVED, TEST_BED, MACHINE),
+    Blame(_START, Fact.KILLED, TEST_BED, MACHINE),
+    Blame(_START, Fact.SYSTEM_ERROR, TEST_BED, MACHINE),
+    Blame(_START, Fact.CONNECTION_SET, USER, SETTING, unless=Fact.NODE_EXITED),
+    Blame(_START, Fact.HOLLOW_WORKER, TEST_BED, OWN_PROCESS, unless=Fact.QUOTES_REPLY),
+    Blame(_START, Fact.NO_WORKERS, USER, SETTING, unless=Fact.WORKERS_PLANNED),
+    Blame(_START, Fact.CONTAINERD_ERROR | Fact.TRIAL_PASSED, WARREN, BUILD),
+    Blame(_START, Fact.CONTAINERD_ERROR, TEST_BED, NO_CONTAINERS),
+    Blame(_START, Fact.NO_CONNECTION | Fact.ACROSS_HOSTS, TEST_BED, NETWORK),
+    # An incident. Only one that is the test bed's is stored, and can explain a miss.
+    Blame(_INCIDENT, Fact.FAULT_TARGET, USER, FAULT),
+    Blame(_INCIDENT, Fact.EXHAUSTED, WARREN, BUILD),
+    Blame(_INCIDENT, NOTHING, TEST_BED, MACHINE),
+    # A miss on a broken test bed. The generator's disk has the journal, against which replies and writes are checked.
+    Blame(("crash", "workers-kept"), Fact.DISK_FULL | Fact.ON_ITS_NODES, TEST_BED, FULL_DISK),
+    Blame((SYMPTOM, "replies", "writes"), Fact.DISK_FULL | Fact.OF_MANAGER, TEST_BED, FULL_DISK),
+    Blame((SYMPTOM, "replies", "writes"), Fact.DISK_FULL | Fact.OF_GENERATOR, TEST_BED, FULL_DISK),
+    Blame(NEED_WORKERS, Fact.DISK_FULL | Fact.OF_WORKER, TEST_BED, FULL_DISK),
+    Blame(("crash", "replies", "writes"), Fact.PROCESS_DIED, WARREN, BUILD),
+    Blame((HOLLOW,), Fact.PROCESS_DIED, TEST_BED, OWN_PROCESS),
+    Blame(("workers-kept",), Fact.HOST_LOST | Fact.ON_ITS_NODES, TEST_BED, LOST_HOST),
+    Blame(("containerd-answers",), Fact.HOST_LOST, TEST_BED, LOST_HOST),
+    Blame((*NEED_THE_API, *NEED_WORKERS, "workers", "failover"), Fact.HOST_LOST | Fact.OF_MANAGER, TEST_BED, LOST_HOST),
+    Blame(_RAN_THERE, Fact.HOST_LOST | Fact.HAD_CONTAINERS, TEST_BED, LOST_HOST),
+    Blame(("containers",), Fact.HOST_LOST | Fact.NO_WORKER_LEFT, TEST_BED, LOST_HOST),
+    Blame((*NEED_WORKERS, "containers"), Fact.LIMITS_UNAPPLIED, TEST_BED, NO_LIMITS),
+    Blame((SYMPTOM,), Fact.SERVICES_FOREIGN, TEST_BED, FOREIGN_SERVICES),
+    Blame((SYMPTOM,), Fact.FAULT_ACTIVE, TEST_BED, NOT_UNDONE),
+    # A miss on a busy host. Calls pile up in a starved manager's memory, and late heartbeats replace containers.
+    Blame(_UNFINISHED, Fact.STARVED_IN_ITS_PHASE, TEST_BED, BUSY_HOST),
+    Blame(("resources.manager_rss_max", "invariants.containers_changed"), Fact.STARVED_IN_AWAIT, TEST_BED, BUSY_HOST),
+    Blame(("latency.ok",), Fact.STARVED_IN_CALLS, TEST_BED, BUSY_HOST, unless=Fact.OTHER_ERRORS),
+    Blame(_ANY, Fact.MET_WITHOUT_WAIT, TEST_BED, BUSY_HOST),
+    Blame(_ANY, Fact.GENERATOR_LAGGED, TEST_BED, GENERATOR),
+    # Whatever nothing else explains.
+    Blame(_ANY, NOTHING, WARREN, BUILD),
+)
+
+
+def decide(subject: Miss, facts: Fact) -> Blame:
+    rows = (row for row in TABLE if row.facts in facts and not row.unless & facts)
+    return next(row for row in rows if not row.about or subject.is_among(row.about))
+
+
+def is_of_test_bed(subject: Miss, facts: Fact) -> bool:
+    return decide(subject, facts).party is TEST_BED
+
+
+def holding(truths: Mapping[Fact, object]) -> Fact:
+    """Return the facts whose values are true."""
+    return Fact(sum(fact.value for fact, holds in truths.items() if holds))
+
+
+def facts_of(failure: BedFailure, miss: Miss) -> Fact:
+    """Return what a failure of the test bed says about a miss."""
+    roles = failure.roles if "roles" in failure else ("manager", "worker")  # releases up to 0.6 stored none
+    return holding(
+        {
+            Fact.DISK_FULL: failure.kind == FULL_DISK,
+            Fact.PROCESS_DIED: failure.kind == OWN_PROCESS,
+            Fact.HOST_LOST: failure.kind == LOST_HOST,
+            Fact.LIMITS_UNAPPLIED: failure.kind == NO_LIMITS,
+            Fact.SERVICES_FOREIGN: failure.kind == FOREIGN_SERVICES,
+            Fact.FAULT_ACTIVE: failure.kind == NOT_UNDONE,
+            Fact.ON_ITS_NODES: miss.is_on(failure.nodes),
+            Fact.OF_MANAGER: "manager" in roles,
+            Fact.OF_WORKER: "worker" in roles or "other" in roles,
+            Fact.OF_GENERATOR: "generator" in roles,
+            Fact.HAD_CONTAINERS: failure.had_containers,
+            Fact.NO_WORKER_LEFT: failure.workers_left == 0,
+        }
+    )
