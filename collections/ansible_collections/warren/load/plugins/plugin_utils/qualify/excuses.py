@@ -9,7 +9,6 @@ import typing as t
 
 from ...module_utils.api.known_defects import DEFECTS, SEEN
 from ...module_utils.judge import cause_evidence, causes
-from ...module_utils.records.measurement import text_at, texts_at, tree_at
 from ..run.end.verdict import judge_again
 
 if t.TYPE_CHECKING:
@@ -28,9 +27,9 @@ class Excused(t.NamedTuple):
 
 def excuse(document: Results) -> Excused:
     """Return a run's results, judged again without the misses that the known defects it saw explain."""
-    measurements, fixed = document["measurements"], texts_at(document, "run.fixed")
-    sightings = tree_at(measurements, "defects")
-    defects = [name for name in DEFECTS if text_at(sightings.get(name), "state") == SEEN and name not in fixed]
+    cause_table, fixed = causes.Causes(document["measurements"]), document["run"].get("fixed", ())
+    seen = {name for name, sighting in cause_table.measurements.defects.items() if sighting.state == SEEN}
+    defects = [name for name in DEFECTS if name in seen and name not in fixed]
     unexcused: list[Judgement] = []
     misses = []
     for row in document["judgement"]["objectives"]:
@@ -41,7 +40,6 @@ def excuse(document: Results) -> Excused:
             misses.append((row, defect))
         else:
             unexcused.append(row)
-    cause_table = causes.Causes(measurements)
     failed_phases = [phase["name"] for phase in document["run"]["phases"] if phase["status"] == "failed"]
     unexplained_phases = [
         phase

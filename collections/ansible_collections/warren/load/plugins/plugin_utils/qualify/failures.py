@@ -8,8 +8,6 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils.judge import cause_evidence, causes, row_defaults
-from ...module_utils.records.measurement import list_at, text_at, tree_at
-from ...module_utils.records.run_names import index_of
 from ..measure.containers.failed_starts import leading_objective
 from .parts import HYBRID, LOAD, SERVICES, WORKER
 from .rows import CHECKS, GUIDE, OTHERS, Guarantee, check_of_defect
@@ -53,7 +51,7 @@ def _of_problem(problem: Problem, part: PartResult, earlier: Sequence[RowFailure
     members = [RowFailure(_check_failed_by(part, miss), part, miss, problem) for miss in misses]
     # The catch-all row says the least, so it takes only a problem that fits no other row, or a crash.
     main = next((member for member in members if member.check is not OTHERS or _is_crash_or_defect(member)), members[0])
-    origin = next((other for other in earlier if other.cause is None and _recurs_as(other, main, earlier)), None)
+    origin = next((other for other in earlier if other.cause is None and _recurs_as(other, main)), None)
     root = origin or main
     return [
         member
@@ -86,24 +84,12 @@ def _builds_on(part: str) -> tuple[str, ...]:
     return (*_BASIC_PARTS, WORKER) if part == HYBRID else _BASIC_PARTS
 
 
-def _recurs_as(original: RowFailure, later: RowFailure, found: Sequence[RowFailure]) -> bool:
+def _recurs_as(original: RowFailure, later: RowFailure) -> bool:
     """Return whether a later part only repeats a problem that a simpler part has shown."""
     if original.part.name not in _builds_on(later.part.name) or _stands_alone(later):
         return False
-    misses = [failure.miss for failure in found if failure.problem is original.problem]
-    changed = list_at(original.part.measurements, "invariants.changed_services")
-    example = text_at(tree_at(later.part.run and later.part.run.document, "histories").get(later.miss["id"]), "subject")
-    is_on_containers = all(causes.family(failure.miss) == "containers" for failure in (original, later))
-    if not (is_on_containers and changed and example) or _has_known_cause(later):
-        return cause_evidence.objective_id(later.miss) in map(cause_evidence.objective_id, misses)
-    topics = {row_defaults.kind(miss).get("topic") for miss in misses}
-    return row_defaults.kind(later.miss).get("topic") in topics and index_of(example) in changed
-
-
-def _has_known_cause(failure: RowFailure) -> bool:
-    """Return whether a known defect adds to a miss, so that its example may be a service that only the defect hit."""
-    run = failure.part.run
-    return run is not None and any(causes.defect_explains(name, failure.miss, run.document) for name in run.defects)
+    first, second = original.problem.cause_key, later.problem.cause_key
+    return bool(first and second and first.explains(second))
 
 
 def _check_failed_by(result: PartResult, miss: Judgement) -> Guarantee:

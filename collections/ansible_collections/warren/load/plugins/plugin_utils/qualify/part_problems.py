@@ -8,7 +8,6 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils.records.measurement import texts_at
 from ...module_utils.text.units import all_of
 from ..ansible_glue import command_line
 from ..settings.follow_up import RISKY, setting_of
@@ -47,7 +46,7 @@ def merged(parts: Sequence[PartResult], failures: Sequence[RowFailure] = ()) -> 
         for problem in part.problems:
             origins = [failure.cause or failure for failure in failures if failure.problem is problem]
             is_repeat = origins and all(origin.part is not part for origin in origins)
-            key = _cause(origins[0].problem, origins[0].part) if is_repeat else _cause(problem, part)
+            key = part.host_error or (origins[0].problem if is_repeat else problem).cause_key or id(problem)
             by_cause.setdefault(key, []).append((problem, part.name))
     green_parts = {part.name for part in parts if part.green}
     for (problem, name), *others in by_cause.values():
@@ -61,20 +60,6 @@ def merged(parts: Sequence[PartResult], failures: Sequence[RowFailure] = ()) -> 
             yield of_part(dataclasses.replace(problem, effects=[*problem.effects, also]), name)
         else:
             yield of_part(problem, name)
-
-
-def _cause(problem: Problem, part: PartResult) -> object:
-    """Return a key that is the same for the failures of one objective with the same main finding."""
-    if part.host_error:
-        return part.host_error
-    if problem.verdict != "fail" or part.run is None or not problem.findings:
-        return id(problem)
-    main_objective = next(iter(problem.objectives), None)
-    restating = [finding.id for finding in problem.findings if finding.objective == (main_objective or "")]
-    wrong_fields = (
-        texts_at(part.run.document, "measurements.replies.fields") if main_objective == "wrong-replies" else ()
-    )
-    return main_objective, tuple(restating[:1]), tuple(wrong_fields), tuple(problem.stack[1:2])
 
 
 def with_one_command(problems: Sequence[Problem]) -> list[Problem]:

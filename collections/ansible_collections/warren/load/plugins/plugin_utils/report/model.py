@@ -13,6 +13,7 @@ import dataclasses
 import typing as t
 from collections.abc import Mapping, Sequence
 
+from ...module_utils.judge.cause_key import CauseKey
 from ...module_utils.judge.model import RunVerdict, Verdict
 from ..display.blocks import Chart, Fact, Note, Section, Table
 from ..explain.findings.evidence import Finding
@@ -90,6 +91,8 @@ class Problem:
     repeat: str = ""
     """The command that repeats only the run that had it, in a report on several kinds of run."""
     history: ExampleStory | None = None
+    cause_key: CauseKey | None = None
+    """Only a failure has one."""
 
     def offers(self, offer: str) -> bool:
         """Return whether the next step is that of a finding with this offer."""

@@ -9,11 +9,13 @@ import dataclasses
 from collections.abc import Callable, Iterator, Sequence
 
 from ...module_utils.api.known_defects import DEFECTS
-from ...module_utils.judge import cause_evidence, causes
+from ...module_utils.judge import cause_evidence, causes, row_defaults
 from ...module_utils.judge.blame import NOT_UNDONE
 from ...module_utils.judge.cause_evidence import Miss
+from ...module_utils.judge.cause_key import CauseKey, signs_of
 from ...module_utils.judge.cause_table import START_CRASH
 from ...module_utils.judge.model import Judgement, Verdict
+from ...module_utils.records.run_names import index_of
 from ...module_utils.text.units import all_of, pluralize
 from ..explain.families.findings import LAST_PHASES
 from ..explain.findings.evidence import BUSY, Finding
@@ -37,6 +39,7 @@ def problems(document: Results, findings: Sequence[Finding]) -> tuple[Problem, .
     described: list[Problem] = []
     for group in (*groups, *(CauseGroup("error", [], [finding]) for finding in late_failures)):
         problem = describe(group, document)
+        problem = dataclasses.replace(problem, cause_key=_key(group, problem, document))
         repeated = any((earlier.advice, earlier.command) == (problem.advice, problem.command) for earlier in described)
         described.append(dataclasses.replace(problem, advice="", command="") if repeated else problem)
     return tuple(described)
@@ -58,6 +61,26 @@ def verdict_reason(document: Results, described: Sequence[Problem]) -> str:
         reason = f"The run saw {pluralize(len(relapses), 'defect')} that {verb} listed as fixed: {names}"
         other_problems = [problem for problem in other_problems if relapses.keys().isdisjoint(problem.objectives)]
     return f"{reason}. The run has {pluralize(len(other_problems), 'more failure')}" if other_problems else reason
+
+
+def _key(group: CauseGroup, problem: Problem, document: Results) -> CauseKey | None:
+    rows = [row for row in group.rows if row["verdict"] == "fail"]
+    if not rows:
+        return None
+    main, table = rows[0], causes.Causes(document["measurements"])
+    # A topic of side effects depends on the steps, which differ between runs.
+    misses = [table.miss(row)._replace(topic=row_defaults.kind(row).get("topic", "")) for row in rows]
+    history = document.get("histories", {}).get(main["id"])
+    defects = set(DEFECTS).difference(document["run"].get("fixed", ()))
+    is_known = any(causes.defect_explains(name, main, document) for name in defects)
+    return CauseKey(
+        main["id"],
+        next((finding.id for finding in group.findings if finding.objective == main["id"]), ""),
+        signs_of(misses[0], table.measurements).union(problem.stack[1:2]),
+        misses,
+        table.measurements.invariants.changed_services,
+        index_of(history["subject"]) if history and not is_known else None,
+    )
 
 
 def _restates(finding: Finding, row: Judgement) -> bool:

@@ -5,25 +5,24 @@
 
 from __future__ import annotations
 
-import types
-
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.explain.findings.evidence import Finding
-from ansible_collections.warren.load.plugins.plugin_utils.qualify import part_problems
-from ansible_collections.warren.load.plugins.plugin_utils.report.model import Problem
+from ansible_collections.warren.load.tests.support.scorecards import Stored
 
 
-def part(name, restating_id, other_id):
-    """Return a part with one miss, a finding that restates it, and an earlier finding about another objective."""
-    findings = [
-        Finding(other_id, "problem", "another finding", objective="containers-running"),
-        Finding(restating_id, "problem", "the miss in detail", objective="calls-refused"),
+@pytest.fixture
+def stored(tmp_path):
+    return Stored("with-hybrid", tmp_path)
+
+
+def refuse(stored, part, restating_id, other_id):
+    """Give a part one miss, a finding that restates it, and an earlier finding about another objective."""
+    stored.miss(part, "calls-refused")
+    stored.runs[part]["findings"] += [
+        Finding(other_id, "problem", "another finding", families=["refusals"], objective="containers-running").row(),
+        Finding(restating_id, "problem", "the miss in detail", objective="calls-refused").row(),
     ]
-    problem = Problem("fail", "Calls failed.", objectives=["calls-refused"], findings=findings)
-    return types.SimpleNamespace(
-        host_error="", name=name, green=False, problems=[problem], run=types.SimpleNamespace(document={})
-    )
 
 
 @pytest.mark.parametrize(
@@ -31,6 +30,7 @@ def part(name, restating_id, other_id):
     [(("rpc-refused-GetService", "heartbeats"), 1), (("rpc-refused-GetNode", "not-running"), 2)],
     ids=["the same refusal", "another refusal"],
 )
-def test_the_finding_that_restates_a_miss_decides_whether_two_parts_failed_alike(second, problems):
-    parts = [part("load", "rpc-refused-GetService", "not-running"), part("services", *second)]
-    assert len(list(part_problems.merged(parts))) == problems
+def test_the_finding_that_restates_a_miss_decides_whether_two_parts_failed_alike(stored, second, problems):
+    refuse(stored, "load", "rpc-refused-GetService", "not-running")
+    refuse(stored, "services", *second)
+    assert len(stored.card().problems) == problems

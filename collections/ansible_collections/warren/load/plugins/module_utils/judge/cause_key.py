@@ -1,0 +1,42 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The key that decides whether two problems have the same cause. It is derived, so stored results have it too."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Sequence
+
+from ..records.measurements.tree import Measurements
+from .cause_evidence import Miss
+
+
+@dataclasses.dataclass(frozen=True)
+class CauseKey:
+    """Problems with equal keys have the same cause. explains() also knows a problem's effects."""
+
+    judgement: str
+    """The id of the main miss."""
+    finding: str
+    """The id of the finding that restates it."""
+    signs: frozenset[str]
+    """What tells two causes of one miss apart, such as the place of a panic."""
+    misses: Sequence[Miss] = dataclasses.field(compare=False)
+    """The main miss, and then its effects."""
+    changed: Sequence[int] = dataclasses.field(compare=False)
+    """The indexes of the services whose containers changed."""
+    example: int | None = dataclasses.field(compare=False)
+    """The index of the service that shows the main miss, unless a known defect may have hit that one."""
+
+    def explains(self, later: CauseKey) -> bool:
+        """Return whether the problem of a run that does more only repeats this one, or one of its effects."""
+        miss = later.misses[0]
+        if self.misses[0].family == miss.family == "containers" and self.changed and later.example is not None:
+            return later.example in self.changed and any(own.topic == miss.topic for own in self.misses)
+        return any(own.name == miss.name for own in self.misses)
+
+
+def signs_of(miss: Miss, measurements: Measurements) -> frozenset[str]:
+    """Return what the measurements know of a miss beyond its objective. A run may have several crashes."""
+    return frozenset(measurements.replies.fields if miss.name == "wrong-replies" else ())
