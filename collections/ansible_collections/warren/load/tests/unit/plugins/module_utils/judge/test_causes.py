@@ -55,7 +55,7 @@ def test_the_table_names_only_what_exists():
     ],
 )
 def test_a_defect_explains_its_effects_only_in_a_run_that_saw_it(state, miss, explained):
-    results = {"measurements": {"defects": {"rolling-update": {"state": state}}}}
+    results = {"measurements": {"defects": {"rolling-update": {"state": state, "note": ""}}}}
     assert defect_explains("rolling-update", miss, results) == explained
 
 

@@ -18,6 +18,10 @@ from ansible_collections.warren.load.tests.support.searches import objectives
 
 FULL = {"managers": [{"host": "edge-1", "disk": {"free": {"value": 0.0}}}]}
 EXITED = {"others": [{"name": "hollow-workers", "ended": True, "restarts": 0, "log": {"place": "fleet.log"}}]}
+KILL = {"kind": "kill", "target": "hollow-workers", "start": 1.0, "end": None}
+CRASH = {"node": "a", "host": "a", "code": 1, "stack": [], "last_lines": [], "known": False}
+WASTE = {"process": "manager-1", "what": "folder_growth", "used": 900, "allowed": 10, "calls": 1, "listed": 0}
+WASTE |= {"commits": 1, "records": 1}
 
 
 def judged(options, resources):
@@ -46,12 +50,12 @@ def test_the_exit_of_hollow_workers_does_not_excuse_wrong_replies(small):
     ("measured", "records", "kind"),
     [
         ({"resources": EXITED}, [], "process"),
-        ({"resources": EXITED, "faults": {"faults": [{"kind": "kill", "target": "hollow-workers"}]}}, [], None),
+        ({"resources": EXITED, "faults": {"faults": [KILL]}}, [], None),
         ({}, [{"_full_disk": True}], "disk"),
         ({}, [{"problems": ["No space left on device"]}], None),
-        ({"start_crashes": [{"node": "a", "host": "a", "full_disk": True}]}, [], "disk"),
-        ({"resources": FULL | EXITED, "start_crashes": [{"node": "a", "host": "a"}]}, [], None),
-        ({"resources": FULL, "cost": {"waste": [{"what": "folder_growth"}]}}, [], None),
+        ({"start_crashes": [CRASH | {"full_disk": True}]}, [], "disk"),
+        ({"resources": FULL | EXITED, "start_crashes": [CRASH]}, [], None),
+        ({"resources": FULL, "cost": {"waste": [WASTE]}}, [], None),
     ],
 )
 def test_what_a_fault_or_warren_itself_did_is_no_failure_of_the_test_bed(measured, records, kind):
@@ -69,6 +73,6 @@ def test_what_a_fault_or_warren_itself_did_is_no_failure_of_the_test_bed(measure
     ],
 )
 def test_a_missing_controller_excuses_only_failures_on_its_limits(reason, missing, is_excused):
-    measurements = {"failed_starts": {"is_cause": True, "reasons": [{"text": reason}]}}
+    measurements = {"failed_starts": {"is_cause": True, "reasons": [{"text": reason, "count": 1, "processes": []}]}}
     failure = unapplied_limits(measurements, [{"name": "worker-1", "_missing_controllers": missing}])
     assert bool(failure) == is_excused

@@ -119,7 +119,7 @@ def test_a_step_of_the_user_with_the_same_keys_is_left_alone():
 @pytest.mark.parametrize(("waits", "verdict"), [((100, 200), "invalid"), ((0, 90), "fail")])
 def test_a_cluster_that_starved_while_it_recovered_is_not_blamed(waits, verdict):
     measurements = {
-        "probe": {"ended": 200, "duration": 200, "writes": {"outages": [{"start": 100, "end": None}]}},
+        "probe": {"ended": 200, "duration": 200, "writes": {"outages": [{"start": 100, "end": None, "seconds": 100}]}},
         "recovery": {"settled": False, "ended": 200, "duration": 100},
         "loss": {"missing": 5},
     }
@@ -143,7 +143,10 @@ def test_each_fault_is_excused_only_by_its_own_recovery():
 
 @pytest.mark.parametrize(("reason", "verdict"), [("no runc", "fail"), ("context deadline exceeded", "invalid")])
 def test_a_busy_host_excuses_failed_starts_only_if_they_timed_out(reason, verdict):
-    measurements = {"await": STUCK, "failed_starts": {"is_cause": True, "reasons": [{"text": reason}]}}
+    measurements = {
+        "await": STUCK,
+        "failed_starts": {"is_cause": True, "reasons": [{"text": reason, "count": 1, "processes": []}]},
+    }
     assert judged(measurements, {"managers": [process("one", 0, 300)]})["containers-running"]["verdict"] == verdict
 
 
