@@ -21,7 +21,7 @@ from ...ansible_glue.shell import split_error
 from ...explain.families import histories
 from ...explain.families.findings import find
 from ...explain.findings.evidence import FROM_ERROR, Finding
-from ...measure.calls.replay import Entry, Replay
+from ...measure.calls.replay import Replay
 from ...measure.clocks import Clocks
 from ...measure.containers.anatomy import anatomy
 from ...report.command import offered
@@ -75,7 +75,7 @@ class ReportOptions(t.TypedDict):
     work_dir: t.NotRequired[str | None]
     _print: t.NotRequired[bool]
     _verdict: t.NotRequired[RunJudgement | None]
-    _lives: t.NotRequired[dict[str, Entry] | None]
+    _lives: t.NotRequired[dict[str, histories.Life] | None]
 
 
 def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN, journal: Path | None = None) -> Results:
@@ -180,7 +180,7 @@ def _findings(document: Results, duration: float | None, notes: list[str], secre
 
 
 def _histories(
-    judgements: list[Judgement], measurements: Measurements, journal: Path | None, lives: Mapping[str, Entry]
+    judgements: list[Judgement], measurements: Measurements, journal: Path | None, lives: Mapping[str, histories.Life]
 ) -> dict[str, ExampleHistory]:
     """Return the histories of the misses, and add what only the journal has to ``measurements``."""
     misses = [row for row in judgements if row.get("failing") and row["verdict"] in ("fail", "invalid")]
