@@ -6,12 +6,12 @@
 from __future__ import annotations
 
 import dataclasses
-import typing as t
 from collections.abc import Iterator
 
 from ....module_utils.api.known_defects import MANAGER_JOIN
 from ....module_utils.judge import causes
 from ...ansible_glue import shell
+from ...results.model import Results
 from ..findings import cause_rules, measuring_rules, start_rules, waste_rules, worker_limit_rules
 from ..findings.evidence import CLEANUP, FROM_ERROR, Evidence, Finding, Rule
 from . import (
@@ -39,7 +39,7 @@ _LEFTOVER_ADVICE = dict.fromkeys(LAST_PHASES, CLEANUP_ADVICE) | {
 }
 
 
-def find(document: t.Mapping[str, object]) -> list[Finding]:
+def find(document: Results) -> list[Finding]:
     """Apply all rules to a run's results, and return the findings, most serious first."""
     evidence = Evidence(document)
     findings = [

@@ -12,6 +12,7 @@ import functools
 import typing as t
 
 from ....module_utils.judge import cause_evidence, cause_table, causes
+from ....module_utils.records.audit import RunAudit
 from ....module_utils.records.measurement import (
     Measurement,
     count_at,
@@ -20,15 +21,15 @@ from ....module_utils.records.measurement import (
     lookup,
     read,
     rows_at,
-    text_at,
-    texts_at,
-    tree_at,
     value_at,
 )
-from ....module_utils.text.units import pluralize
+from ....module_utils.records.measurements.processes import ProcessRow
+from ....module_utils.records.measurements.tree import Measurements
+from ....module_utils.records.shapes import load
+from ....module_utils.text.units import number, pluralize
 from ...measure.faults import fault_episodes
 from ...results import node_logs
-from ...results.model import FindingRow, Measurements
+from ...results.model import FindingRow, Results
 
 MAX_HOSTS_NAMED = 5  # the maximum number of hosts that are named in findings of one kind
 
@@ -140,36 +141,36 @@ def explaining(finding: Finding, misses: t.Collection[cause_evidence.Miss]) -> F
 
 
 class Evidence:
-    """The parts of a run's results that the rules read. Its accessors tolerate missing measurements."""
+    """The parts of a run's results that the rules read."""
 
-    def __init__(self, document: t.Mapping[str, object]) -> None:
-        self.measurements = tree_at(document, "measurements")
-        self.audit = tree_at(document, "audit")
-        self.environment = tree_at(document, "environment")
-        self.marks = texts_at(document, "run.marks")
-        self.phases = rows_at(document, "run.phases")
-        self.kept_logs = node_logs.kept(document)
-        self.keep = bool(lookup(document, "run.keep"))
-        self.pulled_before = lookup(document, "run.settings.image_pull") == "before"
-        self.scenario = text_at(document, "run.scenario") or "load"
-        self.objectives = [entry["id"] for entry in rows_at(document, "judgement.objectives")]
-        failing = [entry for entry in rows_at(document, "judgement.objectives") if entry.get("failing")]
+    def __init__(self, document: Results) -> None:
+        run = document.get("run", {})
+        judgements = document.get("judgement", {}).get("objectives", [])
+        failing = [entry for entry in judgements if entry.get("failing")]
+        self.causes = causes.Causes(document.get("measurements", {}), failing)
+        self.measurements: Measurements = self.causes.measurements
+        self.audit = load(RunAudit, document.get("audit", {}))
+        self.environment = document.get("environment", {})
+        self.marks = run.get("marks", [])
+        self.phases = run.get("phases", [])
+        self.kept_logs = node_logs.kept(document) if document.get("files") else []
+        self.keep = run.get("keep", False)
+        self.pulled_before = run.get("settings", {}).get("image_pull") == "before"
+        self.scenario = run.get("scenario") or "load"
+        self.objectives = [entry["id"] for entry in judgements]
         self.missed = list(map(cause_evidence.objective_id, failing))
         self.missed_families = set(map(causes.family, failing))
-        self.causes = causes.Causes(self.measurements, failing)
         self.misses = [
             self.causes.miss(entry)
-            for entry in rows_at(document, "judgement.objectives")
+            for entry in judgements
             if entry.get("failing") or entry.get("verdict") in ("fail", "invalid", "inconclusive")
         ]
         self.invalid = [entry for entry in failing if entry.get("verdict") == "invalid"]
-        self.unjudged = [
-            entry for entry in rows_at(document, "judgement.objectives") if entry.get("verdict") == "not judged"
-        ]
+        self.unjudged = [entry for entry in judgements if entry.get("verdict") == "not judged"]
 
-    def log_place(self, row: Measurements) -> str:
+    def log_place(self, row: ProcessRow) -> str:
         """Say where the log of a sampled process can be read, or return "" if that is unknown."""
-        return node_logs.place(self.kept_logs, *(text_at(row, key) for key in ("name", "log.place", "host")))
+        return node_logs.place(self.kept_logs, row.name, row.log.place, row.host)
 
     def get(self, path: str) -> object:
         """Return whatever is stored at a path such as ``await.placement``, or None."""
@@ -192,35 +193,37 @@ class Evidence:
 
     def format_count(self, path: str, thing: str, things: str = "") -> str:
         """Format the count at a path with its noun: ``1 poll``, ``3 polls``, or ``? polls`` if it is missing."""
-        count = count_at(self.measurements, path)
-        return f"? {things or thing + 's'}" if count is None else pluralize(count, thing, things)
+        return format_count(count_at(self.measurements, path), thing, things)
 
     @property
     def clock_factor(self) -> float:
         """The factor by which the simulator's timers ran faster than Warren's."""
-        return value_at(self.environment, "clock_factor") or 1.0
+        return self.environment.get("clock_factor") or 1.0
 
     @property
     def scheduler_period(self) -> float | None:
         """The scheduler's period in seconds, if this run measured it."""
-        return self.value("latency.probes.scheduler_period")
+        return self.measurements.latency.probes.scheduler_period.value
 
     def rows(self, path: str) -> list[object]:
         """Return the list at a dotted path in the measurements, or [] if there is none."""
         return list_at(self.measurements, path)
 
-    def table(self, path: str) -> list[Measurements]:
+    def table(self, path: str) -> list[dict[str, object]]:
         """Return the table (a list of dictionaries) at a dotted path in the measurements."""
         return rows_at(self.measurements, path)
 
-    def processes(self, *kinds: str) -> list[Measurements]:
+    def processes(self, *kinds: t.Literal["managers", "workers", "others"]) -> list[ProcessRow]:
         """Return the rows of the sampled processes of the given kinds, or of all kinds."""
-        return [row for kind in kinds or ("managers", "workers", "others") for row in self.table(f"resources.{kind}")]
+        resources = self.measurements.resources
+        rows = {"managers": resources.managers, "workers": resources.workers, "others": resources.others}
+        return [row for kind in kinds or rows for row in rows[kind]]
 
-    def manager_with_mapped_peak(self) -> Measurements | None:
+    def manager_with_mapped_peak(self) -> ProcessRow | None:
         """Return the manager whose memory peak exceeded the limit and was mostly memory-mapped files, or None."""
-        row = max(self.processes("managers"), key=lambda manager: value_at(manager, "rss_peak") or 0.0, default={})
-        peak, mapped = value_at(row, "rss_peak"), value_at(row, "mapped_at_peak")
+        managers = self.measurements.resources.managers
+        row = max(managers, key=lambda manager: manager.rss_peak.value or 0.0, default=ProcessRow())
+        peak, mapped = row.rss_peak.value, row.mapped_at_peak.value
         return row if "manager-memory" in self.missed and peak and mapped and mapped > peak / 2 else None
 
     def stuck_on_workers(self) -> bool:
@@ -233,12 +236,26 @@ class Evidence:
 
     def timed_methods(self) -> set[str]:
         """Return the RPCs that the latency and throughput steps timed."""
-        return {*tree_at(self.measurements, "latency.mix"), *tree_at(self.measurements, "throughput.mix")}
+        return {*self.measurements.latency.mix, *self.measurements.throughput.mix}
 
     def counts(self, path: str) -> dict[str, int]:
         """Return the non-zero entries of the ``{text: count}`` dictionary at a path, largest count first."""
-        pairs = counts_at(self.measurements, path).items()
-        return dict(sorted((pair for pair in pairs if pair[1]), key=lambda pair: (-pair[1], pair[0])))
+        return largest_first(counts_at(self.measurements, path))
+
+
+def shown(value: float | None) -> str:
+    """Format a number for a sentence, or as ``?`` if it was not measured."""
+    return "?" if value is None else number(value)
+
+
+def format_count(count: int | None, thing: str, things: str = "") -> str:
+    """Format a count with its noun: ``1 poll``, ``3 polls``, or ``? polls`` if it was not measured."""
+    return f"? {things or thing + 's'}" if count is None else pluralize(count, thing, things)
+
+
+def largest_first(counts: t.Mapping[str, int]) -> dict[str, int]:
+    """Return the counts that are not 0, the largest first."""
+    return dict(sorted((pair for pair in counts.items() if pair[1]), key=lambda pair: (-pair[1], pair[0])))
 
 
 def format_counts(counts: dict[str, int], what: str = "") -> str:
