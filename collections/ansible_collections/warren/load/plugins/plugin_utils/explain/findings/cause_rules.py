@@ -15,10 +15,10 @@ from ....module_utils.judge import cause_evidence
 from ....module_utils.judge.cause_evidence import Miss
 from ....module_utils.judge.cause_table import MATTER_OF_DEGREE, SLOW_HARDWARE, STORED_PROFILE
 from ....module_utils.node.sampler.captures import COST
-from ....module_utils.records.measurement import count_at, text_at, texts_at, tree_at, value_at
+from ....module_utils.records.measurements.processes import ProcessRow
+from ....module_utils.records.measurements.profiles import Site
 from ....module_utils.text.units import number, pluralize, quantity
 from ...measure.processes import raft_times
-from ...results.model import Measurements
 from .evidence import CODE, COMMITS, PROFILE_VIEW, Evidence, Finding, about, explaining
 
 SLOW_SYNC = 10.0  # the longest acceptable disk sync in ms; the limit is from etcd, which also uses Raft and bbolt
@@ -47,17 +47,14 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
     container. It therefore applies only if the workers were late, and the manager made enough commits to spend half
     of its time syncing, for two heartbeat intervals.
     """
-    sync_sites = {text_at(site, "process"): site for site in evidence.table("sites") if site["kind"] == "disk"}
+    sync_shares = {site.process: site.share for site in evidence.measurements.sites if site.kind == "disk"}
     slow_disks: list[tuple[float, str]] = []
     containers, nodes, fullest = _load_with_late_heartbeats(evidence)
-    for row in evidence.processes("managers"):
-        name, sync_ms, apply_ms = (
-            row.get("name"),
-            value_at(row, "disk.sync_p50"),
-            raft_times.histogram_mean_ms(row, raft_times.APPLY),
-        )
-        share = value_at(sync_sites.get(str(name)), "share") or 0.0
-        busy = (value_at(row, "seconds_syncing") or 0.0) >= 2 * HEARTBEAT
+    for row in evidence.measurements.resources.managers:
+        name, sync_ms, free = row.name, row.disk.sync_p50.value, row.disk.free.value
+        apply_ms = raft_times.histogram_mean_ms(row, raft_times.APPLY)
+        share = sync_shares.get(name) or 0.0
+        busy = (row.seconds_syncing or 0.0) >= 2 * HEARTBEAT
         limit = raft_times.sync_limit_ms(containers, nodes, fullest) if busy else SLOW_SYNC
         if sync_ms and sync_ms > min(SLOW_SYNC, limit):
             limit_text = (
@@ -71,11 +68,7 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
         elif apply_ms and apply_ms > SLOW_APPLY and share >= 50:
             detail = f"Warren was syncing in {share:.0f} % of the samples"
             slow_disks.append((apply_ms / 2, f"The disk of {name} was slow under load: {detail}{_commit_suffix(row)}"))
-        if (
-            (free := value_at(row, "disk.free")) is not None
-            and free < MIN_FREE_DISK_MB
-            and name not in texts_at(evidence.audit, "test_bed.nodes")
-        ):
+        if free is not None and free < MIN_FREE_DISK_MB and name not in evidence.audit.test_bed.nodes:
             sentence = f"The disk of {name} is nearly full: {quantity(free, 'MB')} were left"
             yield Finding("disk-full", "warning", sentence, advice="Free space in the manager's data directory.")
     if slow_disks:
@@ -85,7 +78,7 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
 
 
 def _hardware_finding(evidence: Evidence, name: str, delay_ms: float, sentence: str, advice: str) -> Finding:
-    commits = (raft_times.histogram_mean_ms(row, raft_times.COMMIT) for row in evidence.processes("managers"))
+    commits = (raft_times.histogram_mean_ms(row, raft_times.COMMIT) for row in evidence.measurements.resources.managers)
     facts = {"delay": delay_ms, "commit": max(filter(None, commits), default=None)}
     finding = Finding(name, "warning", sentence, advice=advice, role=SLOW_HARDWARE)
     return explaining(finding, evidence.explained_by(SLOW_HARDWARE, facts))
@@ -96,37 +89,38 @@ def _load_with_late_heartbeats(evidence: Evidence) -> tuple[int, int, int]:
 
     The limit for a sync assumes a commit for each container of a heartbeat, so the counted commits must confirm it.
     """
-    if sizes := evidence.table("capacity.sizes"):
+    measurements = evidence.measurements
+    if sizes := measurements.capacity.sizes:
         size = bracketing_rows(sizes)[1]
-        if not (size and any(failure["cause"] in (*WORKER_CAUSES, "scheduler") for failure in size["failures"])):
+        if not (size and any(failure.cause in (*WORKER_CAUSES, "scheduler") for failure in size.failures)):
             return 0, 0, 0
-        containers, nodes = size["containers"], size["nodes"]
         # At worst, the replicas of all other services are on one worker.
-        return containers, nodes, containers - size.get("per_node", 0) * max(0, nodes - 1)
+        return size.containers, size.nodes, size.containers - (size.per_node or 0) * max(0, size.nodes - 1)
     were_late = (
-        evidence.count("hollow.missed_deadlines")
-        or any(value_at(row, "log.heartbeats_failed") for row in evidence.processes())
+        measurements.hollow.missed_deadlines
+        or any(row.log.heartbeats_failed for row in evidence.processes())
         or "containers" in evidence.missed_families
     )
-    if not (were_late and (per_worker := evidence.counts("await.placement").values())):
+    per_worker = [count for count in measurements.await_.placement.values() if count]
+    if not (were_late and per_worker):
         return 0, 0, 0
-    return sum(per_worker), max(len(per_worker), count_at(evidence.environment, "workers_ready") or 0), max(per_worker)
+    return sum(per_worker), max(len(per_worker), evidence.environment.get("workers_ready", 0)), max(per_worker)
 
 
 def network(evidence: Evidence) -> Iterator[Finding]:
-    managers = evidence.processes("managers")
-    trips = [(value_at(ms) or 0.0, row, peer) for row in managers for peer, ms in tree_at(row, "round_trips").items()]
+    managers = evidence.measurements.resources.managers
+    trips = [(ms, row, peer) for row in managers for peer, ms in row.round_trips.items()]
     if trips and (slowest := max(trips, key=lambda trip: trip[0]))[0] > SLOW_ROUND_TRIP:
         ms, row, peer = slowest
         leader = max(managers, key=lambda manager: raft_times.histogram_mean_ms(manager, raft_times.COMMIT) or 0.0)
-        detail = f"a round trip from {row['name']} to {peer} took {quantity(ms, 'ms')} (limit {SLOW_ROUND_TRIP:g} ms)"
+        detail = f"a round trip from {row.name} to {peer} took {quantity(ms, 'ms')} (limit {SLOW_ROUND_TRIP:g} ms)"
         sentence = f"The network between the managers is slow: {detail}{_commit_suffix(leader)}"
         yield _hardware_finding(
             evidence, "slow-network", ms, sentence, "Put the managers closer together, such as in one region."
         )
 
 
-def _commit_suffix(manager: Measurements) -> str:
+def _commit_suffix(manager: ProcessRow) -> str:
     commit = raft_times.histogram_mean_ms(manager, raft_times.COMMIT)
     return f", and a Raft commit took {quantity(commit, 'ms')} on average" if commit else ""
 
@@ -134,10 +128,10 @@ def _commit_suffix(manager: Measurements) -> str:
 def suspect_functions(evidence: Evidence) -> Iterator[Finding]:
     """Report the functions in Warren's code that explain a failed objective, strongest evidence first."""
     missed_families = evidence.missed_families
-    suspects: dict[tuple[object, ...], tuple[float, Measurements, set[Miss]]] = {}
-    for site in evidence.table("sites"):
+    suspects: dict[tuple[object, ...], tuple[float, Site, set[Miss]]] = {}
+    for site in evidence.measurements.sites:
         if weights := _weights(site, evidence):
-            key = (site["kind"], site["function"], site.get("rpc"))
+            key = (site.kind, site.function, site.rpc)
             previous = suspects.get(key, (0.0, site, set()))
             weight = max(weights.values())
             is_better = (weight, amount(site)) >= (previous[0], amount(previous[1]))
@@ -148,11 +142,11 @@ def suspect_functions(evidence: Evidence) -> Iterator[Finding]:
         rivals = [[other[0] for other in ranked[:rank] if miss in other[2]] for miss in misses]
         if all(len(better) >= MAX_CAUSES or weight < MIN_SCORE_FRACTION * max(better, default=0) for better in rivals):
             continue
-        if site.get("state") == "running" and ("cpu", site["function"], None) in suspects:
+        if site.state == "running" and ("cpu", site.function, "") in suspects:
             continue
         severity = "problem" if families & missed_families else "warning" if families & {"memory", "leaks"} else "note"
-        state = _state(site)
-        name = "-".join(filter(None, ("cause", "+".join(sorted(families)), str(site["kind"]), state)))
+        state = site.holder.state or site.state
+        name = "-".join(filter(None, ("cause", "+".join(sorted(families)), site.kind, state)))
         finding = Finding(
             name,
             severity,
@@ -161,81 +155,74 @@ def suspect_functions(evidence: Evidence) -> Iterator[Finding]:
             role=_ROLES.get(state, STORED_PROFILE),
         )
         yield with_profile_view(explaining(finding, misses), site)
-    for error in texts_at(evidence.measurements, "capture_errors")[:MAX_CAUSES] if missed_families else ():
+    for error in evidence.measurements.capture_errors[:MAX_CAUSES] if missed_families else ():
         yield Finding("capture-failed", "note", error)
-
-
-def _state(site: Measurements) -> str:
-    return text_at(site, "holder.state") or text_at(site, "state")
 
 
 @about("containers")
 def scheduler_stalls(evidence: Evidence) -> Iterator[Finding]:
-    if "scheduler-latency" in evidence.missed and (
-        waits := cause_evidence.scheduling_outlier(evidence.causes.measurements)
-    ):
+    if "scheduler-latency" in evidence.missed and (waits := cause_evidence.scheduling_outlier(evidence.measurements)):
         median, longest = (quantity(seconds, "s") for seconds in waits)
         detail = f"half of the probe services were placed within {median}, but the slowest took {longest}"
         yield Finding("scheduler-stalls", "warning", f"The scheduler stalls at times: {detail}")
 
 
-def amount(site: Measurements) -> float:
+def amount(site: Site) -> float:
     """Return a site's absolute usage, in the unit of its profile's total, such as cores or MB."""
-    return (value_at(site, "share") or 0.0) / 100 * (value_at(site, "total") or 0.0)
+    return (site.share or 0.0) / 100 * (site.total or 0.0)
 
 
-def _weights(site: Measurements, evidence: Evidence) -> dict[Miss, float]:
+def _weights(site: Site, evidence: Evidence) -> dict[Miss, float]:
     """Return how well a site explains each miss in the families for which its profile was taken."""
-    families = set(texts_at(site, "families")) - {COST}  # waste_rules.py reads those
+    families = set(site.families) - {COST}  # waste_rules.py reads those
     # The reads during writes may end too soon to be profiled, so the profile of the timed lists stands in.
-    if "calls" in families and "reads" in evidence.missed_families and site["kind"] == "calls":
+    if "calls" in families and "reads" in evidence.missed_families and site.kind == "calls":
         families.add("reads")
     misses = [miss for miss in evidence.misses if miss.family in families and MATTER_OF_DEGREE in miss.traits]
     # A profile is also taken for a value that later recovers, or for growth that no objective limits.
     misses += [
         Miss("", family, frozenset({MATTER_OF_DEGREE})) for family in families - {miss.family for miss in misses}
     ]
-    facts = site | {"mapped_peak": text_at(evidence.manager_with_mapped_peak(), "name") == site["process"]}
-    return {
-        miss: weight for miss in misses if (weight := evidence.causes.weight(f"profile {site['kind']}", miss, facts))
-    }
+    mapped = evidence.manager_with_mapped_peak()
+    facts = {**site, "mapped_peak": mapped is not None and mapped.name == site.process}
+    return {miss: weight for miss in misses if (weight := evidence.causes.weight(f"profile {site.kind}", miss, facts))}
 
 
-def _sentence(site: Measurements) -> str:
-    process, total, location = site["process"], value_at(site, "total") or 0.0, where(site)
-    share, state = f"{value_at(site, 'share') or 0:.0f} %", _STATES.get(text_at(site, "state"), "")
-    if site["kind"] == "cpu":
+def _sentence(site: Site) -> str:
+    process, total, location = site.process, site.total or 0.0, where(site)
+    share, state = f"{site.share or 0:.0f} %", _STATES.get(site.state, "")
+    if site.kind == "cpu":
         cores = f"{number(total)} cores while profiled"
         return f"{share} of the CPU time of {process}, which used {cores}, is spent in {location}"
-    if site["kind"] == "heap":
+    if site.kind == "heap":
         return f"{share} of the {quantity(total, 'MB')} heap of {process} was allocated in {location}"
-    if site["kind"] == "goroutines":
+    if site.kind == "goroutines":
         return f"{share} of the {pluralize(round(total), 'goroutine')} of {process} are in {location}"
-    sentence = f"{share} of the {site.get('rpc')} calls in progress on {process} were {state} in {location}"
-    if site["kind"] == "scheduler":
+    sentence = f"{share} of the {site.rpc} calls in progress on {process} were {state} in {location}"
+    if site.kind == "scheduler":
         sentence = f"In {share} of the samples, the scheduler of {process} was {state} in {location}"
-    elif site["kind"] == "worker":
+    elif site.kind == "worker":
         sentence = f"{share} of the active goroutines of {process} were {state} in {location}"
-    if holder := tree_at(site, "holder"):
-        holder_state = _STATES.get(text_at(holder, "state"), "")
-        lead_in = "The commits were waiting for" if site.get("state") == "raft" else "The likely holder is"
-        holder_location = ", called by ".join(texts_at(holder, "frames")[:2])
+    if holder := site.holder:
+        holder_state = _STATES.get(holder.state, "")
+        lead_in = "The commits were waiting for" if site.state == "raft" else "The likely holder is"
+        holder_location = ", called by ".join(holder.frames[:2])
         sentence += f". {lead_in} a goroutine that was {holder_state} in {holder_location}"
     return sentence
 
 
-def where(site: Measurements) -> str:
+def where(site: Site) -> str:
     """Name a site's function and its callers, such as ``a, called by b, from c``."""
-    function, *callers = texts_at(site, "frames")
+    function, *callers = site.frames
     return function + "".join(f", {word} {frame}" for word, frame in zip(("called by", "from"), callers, strict=False))
 
 
-def with_profile_view(finding: Finding, site: Measurements) -> Finding:
+def with_profile_view(finding: Finding, site: Site) -> Finding:
     """Add the next step that shows the suspected function's source lines or stacks."""
-    frame = (texts_at(site, "holder.frames") or texts_at(site, "frames"))[0]
+    frame = (site.holder.frames or site.frames)[0]
     function = _function_regex(frame.rpartition(" (")[0])
-    view = "list" if site["kind"] in ("cpu", "heap") else "stacks"
-    options = {"file": text_at(site, "profile"), "view": view, "function": function}
+    view = "list" if site.kind in ("cpu", "heap") else "stacks"
+    options = {"file": site.profile, "view": view, "function": function}
     advice = "See the stacks" if view == "stacks" else "See the lines that cost the most"
     return dataclasses.replace(finding, advice=advice, offer=PROFILE_VIEW, arguments=options)
 

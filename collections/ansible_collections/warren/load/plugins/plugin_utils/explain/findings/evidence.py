@@ -213,11 +213,11 @@ class Evidence:
         """Return the table (a list of dictionaries) at a dotted path in the measurements."""
         return rows_at(self.measurements, path)
 
-    def processes(self, *kinds: t.Literal["managers", "workers", "others"]) -> list[ProcessRow]:
+    def processes(self, *kinds: str) -> list[ProcessRow]:
         """Return the rows of the sampled processes of the given kinds, or of all kinds."""
         resources = self.measurements.resources
-        rows = {"managers": resources.managers, "workers": resources.workers, "others": resources.others}
-        return [row for kind in kinds or rows for row in rows[kind]]
+        by_kind = {"managers": resources.managers, "workers": resources.workers, "others": resources.others}
+        return [row for kind in kinds or by_kind for row in by_kind[kind]]
 
     def manager_with_mapped_peak(self) -> ProcessRow | None:
         """Return the manager whose memory peak exceeded the limit and was mostly memory-mapped files, or None."""

@@ -9,11 +9,11 @@ from collections.abc import Iterator
 
 from ....module_utils.judge import causes
 from ....module_utils.judge.validity import audit_reasons, shortfalls
-from ....module_utils.records.measurement import lookup, require, rows_at, tail_of, text_at, texts_at, value_at
+from ....module_utils.records.measurement import tail_of
+from ....module_utils.records.shapes import load
+from ....module_utils.records.unreadable import Unreadable
 from ....module_utils.text.units import all_of, number, pluralize, truncate_list
 from ...measure.faults import fault_proof
-from ...measure.processes import start_crashes
-from ...results.model import Measurements
 from .evidence import BUSY, NOTICE, Evidence, Finding, about
 
 _NEED_PROCESSES = ("crash", "memory", "leaks", "cpu")  # families of objectives
@@ -37,25 +37,24 @@ def audit_void(evidence: Evidence) -> Iterator[Finding]:
             f"The generator sent less than planned: {'; '.join(shortfall_texts)}",
             objective="calls-answered",
         )
-    disturbance = lookup(evidence.audit, "managers.disturbance")
-    in_doubt = evidence.invalid and not evidence.audit.get("test_bed")
-    if (host := evidence.get("resources.small_host.host")) and (disturbance or in_doubt):
+    managers, small_host = evidence.audit.managers, evidence.measurements.resources.small_host
+    in_doubt = evidence.invalid and not evidence.audit.test_bed
+    if small_host.host and (managers.disturbance or in_doubt):
         yield Finding(
             "manager-disturbed",
             "warning",
-            f"The host is too small for this load: when the CPUs of {host} were all busy, the run's own processes "
-            f"used {evidence.value('resources.small_host.own_cpu'):.0f} % of their time",
+            f"The host is too small for this load: when the CPUs of {small_host.host} were all busy, the run's own "
+            f"processes used {small_host.own_cpu:.0f} % of their time",
             advice="Use a host with more cores, give the managers their own hosts, or run a smaller load.",
         )
-    elif disturbance:
-        stolen, waited = (value_at(evidence.audit, f"managers.{name}") or 0 for name in ("stolen", "disturbed"))
+    elif managers.disturbance:
         remedy = "Run again when no other program uses the host."
-        if 2 * stolen > waited:
+        if 2 * (managers.stolen or 0) > (managers.disturbed or 0):
             remedy = "Give the managers dedicated cores."
         yield Finding(
             "manager-disturbed",
             "warning",
-            f"The host was busy: {disturbance}",
+            f"The host was busy: {managers.disturbance}",
             f"An objective that misses its limit only because of the busy host is marked invalid. {remedy}",
             advice=remedy,
         )
@@ -64,9 +63,12 @@ def audit_void(evidence: Evidence) -> Iterator[Finding]:
 @about(role=BUSY)
 def generator_overhead(evidence: Evidence) -> Iterator[Finding]:
     """Warn if most of the measured latency is overhead on the load generator's host rather than time in Warren."""
-    for percentile in (tail_of(evidence.get("latency.response_time")), "p50"):
-        overhead = evidence.value(f"latency.calibration.response_time.{percentile}")
-        response = evidence.value(f"latency.response_time.{percentile}")
+    latency = evidence.measurements.latency
+    overheads, responses = latency.calibration.response_time.statistics, latency.response_time.statistics
+    for percentile in (tail_of(latency.response_time), "p50"):
+        if percentile not in overheads or percentile not in responses:
+            continue
+        overhead, response = overheads[percentile].value, responses[percentile].value
         if overhead is not None and response and response > 1.0 and overhead > 0.5 * response:
             yield Finding(
                 "host-floor",
@@ -78,17 +80,13 @@ def generator_overhead(evidence: Evidence) -> Iterator[Finding]:
 
 
 def generator(evidence: Evidence) -> Iterator[Finding]:
-    neighbours: list[str] = []
-    for part in [evidence.audit, *evidence.audit.values()]:
-        if isinstance(part, dict) and isinstance(part.get("shares_host_with"), list):
-            neighbours += [str(name) for name in part["shares_host_with"] if str(name) not in neighbours]
-    if neighbours:
+    if neighbours := list(dict.fromkeys(evidence.audit.generator.shares_host_with)):
         names = ", ".join(neighbours[:3]) + (" and more" if len(neighbours) > 3 else "")
         yield Finding("shared-host", "warning", f"The generator shared the CPU of its host with {names}")
 
 
 def clocks(evidence: Evidence) -> Iterator[Finding]:
-    if impossible := evidence.count("await.impossible"):
+    if impossible := evidence.measurements.await_.impossible:
         yield Finding(
             "impossible-times",
             "warning",
@@ -101,8 +99,9 @@ def clocks(evidence: Evidence) -> Iterator[Finding]:
 
 @about("containers")
 def polling(evidence: Evidence) -> Iterator[Finding]:
-    poll_time, duration = evidence.value("await.poll_time"), evidence.value("await.duration")
-    if evidence.count("await.polls") > 1 and poll_time is not None and duration and poll_time > 0.1 * duration:
+    wait = evidence.measurements.await_
+    poll_time, duration = wait.poll_time, wait.duration
+    if (wait.polls or 0) > 1 and poll_time is not None and duration and poll_time > 0.1 * duration:
         yield Finding(
             "polling",
             "warning",
@@ -114,21 +113,19 @@ def polling(evidence: Evidence) -> Iterator[Finding]:
 @about(role=NOTICE)
 def not_as_planned(evidence: Evidence) -> Iterator[Finding]:
     for row in fault_proof.failures(evidence.measurements):
-        failure = text_at(row, "failure")
-        yield Finding(
-            "fault-not-as-planned", "problem", failure[0].upper() + failure[1:], advice=text_at(row, "remedy")
-        )
+        failure = str(row["failure"])
+        yield Finding("fault-not-as-planned", "problem", failure[0].upper() + failure[1:], advice=str(row["remedy"]))
 
 
 def sampler_overhead(evidence: Evidence) -> Iterator[Finding]:
     """Warn if a sampler used more than 1 % of a core. The limit is scaled up on slow hosts."""
     shares: dict[str, float] = {}
     slowdowns: list[float] = []
-    for row in evidence.table("resources.sampler"):
-        share = value_at(row, "cpu_share") or 0.0
-        slowdown = max(1.0, value_at(row, "slowness") or 1.0)
+    for row in evidence.measurements.resources.sampler:
+        share = row.cpu_share.value or 0.0
+        slowdown = max(1.0, row.slowness.value or 1.0)
         if share > slowdown:
-            shares[str(row.get("host"))] = share
+            shares[row.host] = share
             slowdowns.append(slowdown)
     if not shares:
         return
@@ -148,20 +145,20 @@ def sampler_overhead(evidence: Evidence) -> Iterator[Finding]:
 @about(role=NOTICE)
 def processes_not_found(evidence: Evidence) -> Iterator[Finding]:
     """Report the listed hosts on which Warren's process was not found, and the objectives left unjudged as a result."""
-    crashed = {crash["node"] for crash in start_crashes.recorded(evidence.measurements)}
-    rows = [row for row in evidence.table("resources.not_found") if row["name"] not in crashed]
+    crashed = {crash.node for crash in evidence.measurements.start_crashes}
+    rows = [row for row in evidence.measurements.resources.not_found if row.name not in crashed]
     if not rows:
         return
-    names = [text_at(row, "name") for row in rows]
-    found_kinds = {"manager", "worker"} - {row["kind"] for row in rows}
+    names = [row.name for row in rows]
+    found_kinds = {"manager", "worker"} - {row.kind for row in rows}
     unaffected = [f"{kind}-{resource}" for kind in found_kinds for resource in ("memory", "cpu")] + ["failed-records"]
     unjudged = [
         entry
         for entry in evidence.unjudged
         if causes.family(entry) in _NEED_PROCESSES and entry["id"] not in unaffected
     ]
-    labels = [text_at(entry, "label") for entry in unjudged if not entry.keys() & {"advisory", "disabled"}]
-    why = text_at(rows[0], "why") if len(rows) == 1 else f"{names[0]}: {text_at(rows[0], 'why')}"
+    labels = [str(entry["label"]) for entry in unjudged if not entry.keys() & {"advisory", "disabled"}]
+    why = rows[0].why if len(rows) == 1 else f"{names[0]}: {rows[0].why}"
     yield Finding(
         "not-found-processes",
         "warning",
@@ -174,15 +171,15 @@ def processes_not_found(evidence: Evidence) -> Iterator[Finding]:
 
 
 def resources(evidence: Evidence) -> Iterator[Finding]:
-    for sentence in evidence.rows("resources.unavailable"):
-        yield Finding("resources-unavailable", "warning", str(sentence))
+    for sentence in evidence.measurements.resources.unavailable:
+        yield Finding("resources-unavailable", "warning", sentence)
 
 
 def profiles(evidence: Evidence) -> Iterator[Finding]:
     """Report the findings from the profiles, and the profiles that are missing."""
-    for row in evidence.table("profiles.findings"):
-        yield Finding(text_at(row, "id"), "note", text_at(row, "sentence"), text_at(row, "because"))
-    missing = texts_at(evidence.measurements, "profiles.unavailable")
+    for row in evidence.measurements.profiles.findings:
+        yield Finding(row.id, "note", row.sentence, row.because)
+    missing = evidence.measurements.profiles.unavailable
     for sentence in missing[:3]:
         yield Finding("profile-missing", "warning", sentence)
     if len(missing) > 3:
@@ -191,20 +188,21 @@ def profiles(evidence: Evidence) -> Iterator[Finding]:
 
 def unreadable_records(evidence: Evidence) -> Iterator[Finding]:
     """Report the records that could not be parsed, with one finding per source, such as a log or the journal."""
-    sources: dict[str, list[Measurements]] = {}
-    for part in evidence.measurements.values():
-        for row in rows_at(part, "unreadable"):
-            sources.setdefault(text_at(row, "source"), []).append(row)
+    sources: dict[str, list[Unreadable]] = {}
+    for section in evidence.measurements.values():  # any section may list them
+        for stored in section.get("unreadable") or () if isinstance(section, dict) else ():
+            row = load(Unreadable, stored)
+            sources.setdefault(row.source, []).append(row)
     for source, source_rows in sources.items():
         # Count a damaged journal only once, although every measurement that reads the journal reports the damage.
         rows = source_rows[:1] if source == "journal.jsonl" else source_rows
-        places = list(dict.fromkeys(filter(None, (text_at(row, "process") or text_at(row, "host") for row in rows))))
+        places = list(dict.fromkeys(filter(None, (row.process or row.host for row in rows))))
         place_text = f" ({truncate_list(places, 1)})" if places else ""
         yield Finding(
             "unreadable-records",
             "warning",
-            f"{pluralize(sum(int(require(row, 'count')) for row in rows), 'record')} of {source} could not be "
-            f"parsed{place_text}; the first: {rows[0]['example'] or 'an empty line'}",
+            f"{pluralize(sum(row.count for row in rows), 'record')} of {source} could not be "
+            f"parsed{place_text}; the first: {rows[0].example or 'an empty line'}",
             "An objective that depends on these records can fail but not pass. Unless a disk was full, report this as "
             "a bug, with the version of the program that wrote them.",
         )

@@ -9,13 +9,12 @@ from collections.abc import Iterator
 
 from ....module_utils.api.known_defects import DATA_FOLDER, SEEN, START_PANIC
 from ....module_utils.judge.cause_table import STATED_ERROR
-from ....module_utils.records.measurement import count_at, text_at, texts_at
+from ....module_utils.records.measurements.containers import LogLocation
 from ....module_utils.text.units import pluralize, truncate_list
 from ...ansible_glue import shell
 from ...measure.processes import start_crashes
 from ...results import node_logs
-from ...results.model import Measurements
-from .evidence import Evidence, Finding, about
+from .evidence import Evidence, Finding, about, format_count, largest_first
 
 HEADLINE, REASON = "starts-failed", "start-reason"  # the ids of the findings
 _COMMANDS = {"file": "sudo cat {}", "journal": "sudo journalctl -u {}", "docker": "sudo docker logs {} 2>&1"}
@@ -36,57 +35,54 @@ _ANY_LOG = "sudo sh -c 'journalctl -q {}; grep -D skip . /proc/{}/fd/1'"
 
 @about("crash")
 def crashed_nodes(evidence: Evidence) -> Iterator[Finding]:
-    recorded = start_crashes.recorded(evidence.measurements)
+    recorded = evidence.measurements.start_crashes
     for crash in start_crashes.distinct(evidence.measurements):
         # The crash may stand for several nodes. Show the log of the first.
-        first = next((row for row in recorded if {**row, "node": crash["node"]} == crash), crash)
+        first = next((row for row in recorded if {**row, "node": crash.node} == crash), crash)
         yield Finding(
             start_crashes.FINDING,
             "problem",
             start_crashes.title(crash),
             ", ".join(start_crashes.evidence(crash)),
             objective="process-stability",
-            defects=[START_PANIC.id] if crash["known"] else [],
+            defects=[START_PANIC.id] if crash.known else [],
             details=[*start_crashes.evidence(crash), *start_crashes.log_place(first, evidence.kept_logs)],
-            advice=start_crashes.advice(crash["stack"]),
+            advice=start_crashes.advice(crash.stack),
         )
 
 
 @about("containers", "workers", "rollout")
 def failed_starts(evidence: Evidence) -> Iterator[Finding]:
-    if not evidence.get("failed_starts"):
-        return
-    is_cause = evidence.get("failed_starts.is_cause")
+    measurements = evidence.measurements
+    starts = measurements.failed_starts
+    is_cause, reasons = starts.is_cause, starts.reasons
     if is_cause:
-        started, expected = (evidence.count(f"failed_starts.{name}") for name in ("started", "expected"))
-        attempts = evidence.format_count("failed_starts.attempts", "failed attempt")
+        started, expected = starts.started or 0, starts.expected or 0
+        attempts = format_count(starts.attempts, "failed attempt")
         attempts_text = f", after {attempts}" if started >= expected else ""
         objective = "containers-running" if "containers-running" in evidence.missed else "containers-stable"
         headline = f"{started} of {pluralize(expected, 'container')} started{attempts_text}"
-        if ran_anyway := evidence.count("failed_starts.ran_anyway"):
+        if ran_anyway := starts.ran_anyway:
             headline = f"Warren listed {pluralize(ran_anyway, 'container')} as failed while containerd was running them"
-        elif evidence.get("container_trial.passed"):
+        elif measurements.container_trial.passed:
             headline += ", although the worker's containerd started one without Warren"
         yield Finding(HEADLINE, "problem", headline, objective=objective)
-    reasons = evidence.table("failed_starts.reasons")
     remedy = ""
-    if evidence.get(f"defects.{DATA_FOLDER.id}.state") == SEEN:
+    if (defect := measurements.defects.get(DATA_FOLDER.id)) and defect.state == SEEN:
         remedy = f"Start Warren with an absolute path for --data-dir. {DATA_FOLDER.link}"
-    texts = [text_at(row, "text") for row in reasons]
-    remedy = next(
-        (advice for phrase, advice in _SHIM_REMEDIES.items() if any(phrase in text for text in texts)), remedy
-    )
+    texts = "\n".join(row.text for row in reasons)
+    remedy = next((advice for phrase, advice in _SHIM_REMEDIES.items() if phrase in texts), remedy)
     for row in reasons:
-        lead_in = f"{truncate_list(names, 2)} logged" if (names := texts_at(row, "processes")) else "Warren recorded"
-        times = "once" if row["count"] == 1 else f"{row['count']} times"
-        severity, sentence = "problem" if evidence.missed else "warning", f"{lead_in} {times}: {row['text']}"
+        lead_in = f"{truncate_list(row.processes, 2)} logged" if row.processes else "Warren recorded"
+        times = "once" if row.count == 1 else f"{row.count} times"
+        severity, sentence = "problem" if evidence.missed else "warning", f"{lead_in} {times}: {row.text}"
         yield Finding(
             REASON, severity, sentence, role=STATED_ERROR if is_cause else "", advice=remedy if is_cause else ""
         )
-    if is_cause and not (reasons or evidence.count("failed_starts.ran_anyway")):
-        nodes = truncate_list(list(evidence.counts("failed_starts.nodes")), 2)
-        failure_text = f"{evidence.format_count('failed_starts.attempts', 'attempt')} failed on {nodes}"
-        why, advice, command = _where_to_look(next(iter(evidence.table("failed_starts.logs")), {}), evidence.kept_logs)
+    if is_cause and not (reasons or starts.ran_anyway):
+        nodes = truncate_list(list(largest_first(starts.nodes)), 2)
+        failure_text = f"{format_count(starts.attempts, 'attempt')} failed on {nodes}"
+        why, advice, command = _where_to_look(next(iter(starts.logs), LogLocation()), evidence.kept_logs)
         yield Finding(
             REASON,
             "problem",
@@ -97,9 +93,9 @@ def failed_starts(evidence: Evidence) -> Iterator[Finding]:
         )
 
 
-def _where_to_look(log: Measurements, kept_logs: list[str]) -> tuple[str, str, str]:
+def _where_to_look(log: LogLocation, kept_logs: list[str]) -> tuple[str, str, str]:
     """Return why a worker's log gave no reason, and the advice and the command that show that log."""
-    name, output, place = (text_at(log, key) for key in ("name", "output", "place"))
+    name, output, place = log.name, log.output, log.place
     if output in _NOT_KEPT:
         lead_in = "Start" if output == "discarded" else "Look for the reason there. Or start"
         return (
@@ -109,14 +105,14 @@ def _where_to_look(log: Measurements, kept_logs: list[str]) -> tuple[str, str, s
         )
     if output in _COMMANDS:
         command = _COMMANDS[output].format(shell.quote(place))
-    elif pid := count_at(log, "pid"):
+    elif pid := log.pid:
         command = _ANY_LOG.format(f"_PID={pid}", pid)
     else:
         command = _ANY_LOG.format("_COMM=warren", "$(pgrep -xn warren)")
-    command += " | less +G" if log.get("read") else f" | {_FILTER}"
+    command += " | less +G" if log.read else f" | {_FILTER}"
     if not log:
         return "this run could read no worker's log", "Look at Warren's terminal, or run this on its host", command
-    why = f"none was recognised in the log of {name}" if log["read"] else f"the log of {name} could not be read"
+    why = f"none was recognised in the log of {name}" if log.read else f"the log of {name} could not be read"
     if copy := node_logs.kept_copy(kept_logs, name):
         return why, f"Read {copy}.", ""
-    return why, f"To see the log, run this on {log['host']}", command
+    return why, f"To see the log, run this on {log.host}", command

@@ -16,26 +16,30 @@ from .evidence import REAL_WORKERS, Evidence, Finding, explaining
 
 def limits(evidence: Evidence) -> Iterator[Finding]:
     """Report each limit that the hollow workers counted, as the cause of the missed objectives that it can fail."""
-    if rejected := evidence.count("hollow.limits.rejected_replies"):
+    measurements = evidence.measurements
+    counts = measurements.hollow.limits
+    if rejected := counts.get("rejected_replies"):
         yield _finding(
             evidence,
             REPLY_SIZE,
             f"Hollow workers rejected the reply to {pluralize(rejected, 'poll')} as larger than "
             f"{MAX_REPLY_BYTES >> 20} MiB, and meanwhile started and stopped no container",
         )
-    if forgotten := evidence.count("hollow.limits.forgotten_stops"):
+    if forgotten := counts.get("forgotten_stops"):
         yield _finding(
             evidence,
             STOP_REPORTS,
             f"Hollow workers forgot {pluralize(forgotten, 'stopped container')} before a heartbeat reported the stop",
         )
     # The run's own purge also removes records, so the count alone says nothing about Warren.
-    by_warren = any(map(evidence.count, ("retired.not_stopped", "settle.fates.removed", "hold.churn.fates.removed")))
-    if by_warren and (unlisted := evidence.count("hollow.limits.kept_without_record")):
+    by_warren = (
+        measurements.retired.not_stopped or measurements.settle.fates.removed or measurements.hold.churn.fates.removed
+    )
+    if by_warren and (unlisted := counts.get("kept_without_record")):
         sentence = f"Hollow workers went on running {pluralize(unlisted, 'container')} that Warren no longer listed"
         yield _finding(evidence, ORPHANS, sentence)
-    if reconnects := evidence.count("hollow.limits.slow_reconnects"):
-        mean_wait = evidence.count("hollow.limits.seconds_waited") / reconnects / evidence.clock_factor
+    if reconnects := counts.get("slow_reconnects"):
+        mean_wait = counts.get("seconds_waited", 0) / reconnects / evidence.clock_factor
         yield _finding(
             evidence,
             RECONNECT,
