@@ -32,17 +32,13 @@ import dataclasses
 from ..module_utils.api.channel import HandshakeRefused
 from ..module_utils.files import is_issued_certificate
 from ..module_utils.generator.phases import admission
-from ..module_utils.generator.phases.runner import Arguments, run_query
-
-ARGUMENTS: Arguments = {
-    "printed": {"type": "list", "elements": "str", "default": [], "no_log": True},
-    "pem": {"type": "str", "no_log": True},
-}
+from ..module_utils.generator.phases.arguments import NO_LOG
+from ..module_utils.generator.phases.runner import run_query
 
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    printed: list[str]
+    printed: list[str] = dataclasses.field(default_factory=list)
     client_cert_file: str | None = None
     pem: str | None = None
     check_mode: bool = False
@@ -61,7 +57,7 @@ async def admit(open_cluster: admission.OpenCluster, options: Options) -> dict[s
 
 
 def main() -> None:
-    run_query(admit, Options, ARGUMENTS)
+    run_query(admit, Options, printed=NO_LOG, pem=NO_LOG)
 
 
 if __name__ == "__main__":

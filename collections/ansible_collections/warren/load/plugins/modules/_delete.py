@@ -25,13 +25,11 @@ options:
 EXAMPLES = "\n# Internal.\n"
 
 from ..module_utils.generator.phases import delete
-from ..module_utils.generator.phases.runner import Arguments, run_phase
-
-ARGUMENTS: Arguments = {"seconds": {"type": "float", "required": True}}
+from ..module_utils.generator.phases.runner import run_phase
 
 
 def main() -> None:
-    run_phase("delete", delete.run, delete.Options, ARGUMENTS, changing=("deleted",))
+    run_phase("delete", delete.run, delete.Options, changing=("deleted",))
 
 
 if __name__ == "__main__":

@@ -37,19 +37,12 @@ options:
 EXAMPLES = "\n# Internal.\n"
 
 from ..module_utils.generator.phases import edits
-from ..module_utils.generator.phases.runner import Arguments, run_query
-
-ARGUMENTS: Arguments = {
-    "run_id": {"type": "str", "required": True},
-    "run_dir": {"type": "path", "required": True},
-    "step": {"type": "str", "required": True},
-    "ended": {"type": "bool", "default": False},
-    "rewritten": {"type": "bool", "default": False},
-}
+from ..module_utils.generator.phases.arguments import PATH
+from ..module_utils.generator.phases.runner import run_query
 
 
 def main() -> None:
-    run_query(edits.run, edits.Options, ARGUMENTS)
+    run_query(edits.run, edits.Options, run_dir=PATH)
 
 
 if __name__ == "__main__":

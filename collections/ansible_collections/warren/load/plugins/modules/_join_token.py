@@ -32,19 +32,14 @@ EXAMPLES = "\n# Internal.\n"
 import dataclasses
 
 from ..module_utils.generator.phases import admission
-from ..module_utils.generator.phases.runner import Arguments, run_query
-
-ARGUMENTS: Arguments = {
-    "role": {"type": "str", "choices": ["manager", "worker"], "default": "worker"},
-    # The task needs no_log. On this option, it would mask the returned token.
-    "printed": {"type": "list", "elements": "str", "default": []},
-}
+from ..module_utils.generator.phases.runner import run_query
 
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    role: str
-    printed: list[str]
+    role: str = "worker"
+    # The task needs no_log. On this option, it would mask the returned token.
+    printed: list[str] = dataclasses.field(default_factory=list)
 
 
 async def new_token(open_cluster: admission.OpenCluster, options: Options) -> dict[str, str]:
@@ -52,7 +47,7 @@ async def new_token(open_cluster: admission.OpenCluster, options: Options) -> di
 
 
 def main() -> None:
-    run_query(new_token, Options, ARGUMENTS)
+    run_query(new_token, Options, role={"choices": ["manager", "worker"]})
 
 
 if __name__ == "__main__":

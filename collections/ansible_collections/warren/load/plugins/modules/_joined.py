@@ -38,18 +38,11 @@ options:
 EXAMPLES = "\n# Internal.\n"
 
 from ..module_utils.generator.phases import joined_nodes
-from ..module_utils.generator.phases.runner import Arguments, run_query
-
-ARGUMENTS: Arguments = {
-    "role": {"type": "str", "choices": ["manager", "worker"], "required": True},
-    "nodes": {"type": "list", "elements": "str", "required": True},
-    "registered": {"type": "dict", "default": {}},
-    "timeout": {"type": "float", "default": 60.0},
-}
+from ..module_utils.generator.phases.runner import run_query
 
 
 def main() -> None:
-    run_query(joined_nodes.run, joined_nodes.Options, ARGUMENTS)
+    run_query(joined_nodes.run, joined_nodes.Options, role={"choices": ["manager", "worker"]})
 
 
 if __name__ == "__main__":

@@ -35,19 +35,12 @@ options:
 
 EXAMPLES = "\n# Internal.\n"
 
-from ..module_utils.generator.phases.runner import Arguments, run_query
+from ..module_utils.generator.phases.runner import run_query
 from ..module_utils.generator.removal import added_nodes
-
-ARGUMENTS: Arguments = {
-    "stopped": {"type": "list", "elements": "str", "default": []},
-    "hollow_prefix": {"type": "str", "default": ""},
-    "silence": {"type": "float", "default": 0.0},
-    "fail_if_displaced": {"type": "bool", "default": False},
-}
 
 
 def main() -> None:
-    run_query(added_nodes.run, added_nodes.Options, ARGUMENTS)
+    run_query(added_nodes.run, added_nodes.Options)
 
 
 if __name__ == "__main__":

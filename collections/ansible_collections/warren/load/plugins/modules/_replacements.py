@@ -35,17 +35,11 @@ EXAMPLES = "\n# Internal.\n"
 
 from ..module_utils.generator.phases.faults import replacements
 from ..module_utils.generator.phases.faults.victims import PHASE
-from ..module_utils.generator.phases.runner import Arguments, run_phase
-
-ARGUMENTS: Arguments = {
-    "killed": {"type": "list", "elements": "dict", "required": True},
-    "since": {"type": "float", "required": True},
-    "interval": {"type": "float", "default": 0.25},
-}
+from ..module_utils.generator.phases.runner import run_phase
 
 
 def main() -> None:
-    run_phase(PHASE, replacements.run, replacements.Options, ARGUMENTS)
+    run_phase(PHASE, replacements.run, replacements.Options)
 
 
 if __name__ == "__main__":

@@ -37,20 +37,13 @@ options:
 
 EXAMPLES = "\n# Internal.\n"
 
-from ..module_utils.generator.phases.runner import CALLS, Arguments, run_phase
+from ..module_utils.generator.phases.arguments import CALLS
+from ..module_utils.generator.phases.runner import run_phase
 from ..module_utils.generator.timing import sharing
-
-ARGUMENTS: Arguments = {
-    **CALLS,
-    "calls": {"type": "int", "required": True},
-    "rate": {"type": "float", "required": True},
-    "generators": {"type": "list", "elements": "str", "required": True},
-    "place": {"type": "int", "required": True},
-}
 
 
 def main() -> None:
-    run_phase("share", sharing.run, sharing.Options, ARGUMENTS, renews_claim=False)
+    run_phase("share", sharing.run, sharing.Options, renews_claim=False, **CALLS)
 
 
 if __name__ == "__main__":

@@ -20,13 +20,11 @@ extends_documentation_fragment:
 EXAMPLES = "\n# Internal.\n"
 
 from ..module_utils.generator.phases import unstartable
-from ..module_utils.generator.phases.runner import Arguments, run_phase
-
-ARGUMENTS: Arguments = {}
+from ..module_utils.generator.phases.runner import run_phase
 
 
 def main() -> None:
-    run_phase(unstartable.PHASE, unstartable.run, unstartable.Options, ARGUMENTS, changing=("service_ids",))
+    run_phase(unstartable.PHASE, unstartable.run, unstartable.Options, changing=("service_ids",))
 
 
 if __name__ == "__main__":

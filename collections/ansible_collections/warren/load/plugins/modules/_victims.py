@@ -29,18 +29,13 @@ options:
 
 EXAMPLES = "\n# Internal.\n"
 
+from ..module_utils.generator.phases.arguments import PATH
 from ..module_utils.generator.phases.faults import victims
-from ..module_utils.generator.phases.runner import Arguments, run_query
-
-ARGUMENTS: Arguments = {
-    "run_id": {"type": "str", "required": True},
-    "run_dir": {"type": "path", "required": True},
-    "nodes": {"type": "list", "elements": "str", "required": True},
-}
+from ..module_utils.generator.phases.runner import run_query
 
 
 def main() -> None:
-    run_query(victims.run, victims.Options, ARGUMENTS)
+    run_query(victims.run, victims.Options, run_dir=PATH)
 
 
 if __name__ == "__main__":

@@ -195,24 +195,20 @@ rpcs:
 """
 
 from ..module_utils.generator.phases import await_containers
-from ..module_utils.generator.phases.runner import Arguments, run_phase
-from ..module_utils.records import defaults
-
-ARGUMENTS: Arguments = {
-    "expected": {"type": "int"},
-    "interval": {"type": "float", "default": 1.0},
-    "ask_after": {"type": "float"},
-    "job": {"type": "str"},
-    "first": {"type": "int", "default": 1},
-    "probes": {"type": "int", "default": 0},
-    "probe_image": {"type": "str", "default": ""},
-    "clock_factor": {"type": "float", "default": defaults.CLOCK_FACTOR},
-    "_hollow_workers": {"type": "path"},
-}
+from ..module_utils.generator.phases.arguments import PATH
+from ..module_utils.generator.phases.runner import run_phase
 
 
 def main() -> None:
-    run_phase("await", await_containers.run, await_containers.Options, ARGUMENTS, changing=("probes",))
+    run_phase(
+        "await",
+        await_containers.run,
+        await_containers.Options,
+        changing=("probes",),
+        ask_after={"type": "float"},
+        job={"type": "str"},
+        _hollow_workers=PATH,
+    )
 
 
 if __name__ == "__main__":

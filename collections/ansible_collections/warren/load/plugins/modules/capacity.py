@@ -207,34 +207,24 @@ rpcs:
 from ..module_utils.generator.capacity import phase as capacity
 from ..module_utils.generator.capacity.options import Options
 from ..module_utils.generator.capacity.search import DIMENSIONS
-from ..module_utils.generator.phases.runner import CALLS, Arguments, run_phase
+from ..module_utils.generator.phases.arguments import NO_LOG, PATH
+from ..module_utils.generator.phases.runner import run_phase
 from ..module_utils.judge.limits import FAIL_AT
 from ..module_utils.judge.rows import SCALES
-from ..module_utils.records import defaults
-
-ARGUMENTS: Arguments = {
-    "dimension": {"type": "str", "choices": list(DIMENSIONS), "default": defaults.CAPACITY_DIMENSION},
-    "budget": {"type": "float", "default": defaults.CAPACITY_BUDGET},
-    **{name: {"type": "int"} for name in ("start", "max_size", "max_containers", "predict")},
-    "services": {"type": "int", "default": 50},
-    "replicas": {"type": "int", "default": 3},
-    "image": {"type": "str", "required": True},
-    "kinds": {"type": "str", "default": "", "no_log": True},
-    "rate": {"type": "float", "default": 50.0},
-    "seconds": {"type": "float", "default": 20.0},
-    "methods": CALLS["methods"],
-    "objectives": {"type": "list", "elements": "dict", "required": True},
-    "scale": {"type": "str", "choices": list(SCALES), "default": defaults.SCALE},
-    "fail_at": {"type": "str", "choices": list(FAIL_AT), "default": defaults.FAIL_AT},
-    "clock_factor": CALLS["clock_factor"],
-    "hollow_workers": {"type": "path"},
-    "hollow_command": {"type": "list", "elements": "str", "default": []},
-    "processes": {"type": "list", "elements": "dict", "default": []},
-}
 
 
 def main() -> None:
-    run_phase("capacity", capacity.run, Options, ARGUMENTS, changing=("sizes",))
+    run_phase(
+        "capacity",
+        capacity.run,
+        Options,
+        changing=("sizes",),
+        dimension={"choices": list(DIMENSIONS)},
+        kinds=NO_LOG,
+        scale={"choices": list(SCALES)},
+        fail_at={"choices": list(FAIL_AT)},
+        hollow_workers=PATH,
+    )
 
 
 if __name__ == "__main__":

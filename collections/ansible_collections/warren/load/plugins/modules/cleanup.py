@@ -240,25 +240,8 @@ rpcs:
 """
 
 from ..module_utils.generator.phases import cleanup
-from ..module_utils.generator.phases.runner import Arguments, run_phase
-
-ARGUMENTS: Arguments = {
-    "run_id": {"type": "str", "required": False},
-    "all_runs": {"type": "bool", "default": False},
-    "runs": {"type": "list", "elements": "str", "default": []},
-    "claim_only": {"type": "bool", "default": False},
-    "losses_judged": {"type": "bool", "default": False},
-    "outstanding": {"type": "int", "default": 16},
-    "interval": {"type": "float", "default": 0.5},
-    "hollow_workers": {"type": "path"},
-    "tell_containers": {"type": "bool", "default": False},
-    "discard": {"type": "bool", "default": False},
-    "_stop_timeout": {"type": "float", "default": 0},
-    "_read_back": {"type": "int", "default": 0},
-    "_own_cluster": {"type": "bool", "default": False},
-    "_long_list": {"type": "bool", "default": False},
-    "_seed": {"type": "int", "default": 0},
-}
+from ..module_utils.generator.phases.arguments import PATH
+from ..module_utils.generator.phases.runner import run_phase
 
 
 def main() -> None:
@@ -266,10 +249,10 @@ def main() -> None:
         "cleanup",
         cleanup.run,
         cleanup.Options,
-        ARGUMENTS,
         changing=("probes_removed", "services_deleted", "containers_purged"),
         would_change=("services_left", "containers_left"),
         renews_claim=False,
+        hollow_workers=PATH,
     )
 
 

@@ -229,25 +229,19 @@ containers:
 """
 
 from ..module_utils.generator.phases import cluster_info
-from ..module_utils.generator.phases.runner import Arguments, run_query
+from ..module_utils.generator.phases.runner import run_query
 
-ARGUMENTS: Arguments = {
-    "wait_for": {
-        "type": "dict",
-        "options": {
-            "managers": {"type": "int"},
-            "leader": {"type": "bool", "default": True},
-            "ready_workers": {"type": "int"},
-        },
-    },
-    "timeout": {"type": "float", "default": 10.0},
-    "tell_containers": {"type": "bool", "default": False},
-    "watch_claims": {"type": "bool", "default": False},
-}
+WAIT_FOR = {"managers": {"type": "int"}, "leader": {"type": "bool", "default": True}, "ready_workers": {"type": "int"}}
 
 
 def main() -> None:
-    run_query(cluster_info.run, cluster_info.Options, ARGUMENTS, may_pin=True)
+    run_query(
+        cluster_info.run,
+        cluster_info.Options,
+        may_pin=True,
+        wait_for={"options": WAIT_FOR},
+        watch_claims={"type": "bool", "default": False},
+    )
 
 
 if __name__ == "__main__":

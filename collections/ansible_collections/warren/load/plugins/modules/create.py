@@ -152,24 +152,12 @@ rpcs:
 """
 
 from ..module_utils.generator.phases import create
-from ..module_utils.generator.phases.runner import Arguments, run_phase
-from ..module_utils.records import defaults
-
-ARGUMENTS: Arguments = {
-    "services": {"type": "int", "required": True},
-    "replicas": {"type": "int", "required": True},
-    "image": {"type": "str", "default": defaults.IMAGE},
-    "kinds": {"type": "str", "default": "", "no_log": True},
-    "concurrency": {"type": "int", "default": defaults.CREATE_CONCURRENCY},
-    "rate": {"type": "float", "default": defaults.CREATE_RATE},
-    "first": {"type": "int", "default": 1},
-    "service_deadline": {"type": "float", "default": 30.0},
-    "linger": {"type": "float", "default": 0.0},
-}
+from ..module_utils.generator.phases.arguments import NO_LOG
+from ..module_utils.generator.phases.runner import run_phase
 
 
 def main() -> None:
-    run_phase("create", create.run, create.Options, ARGUMENTS, changing=("created", "found", "ambiguous"))
+    run_phase("create", create.run, create.Options, changing=("created", "found", "ambiguous"), kinds=NO_LOG)
 
 
 if __name__ == "__main__":

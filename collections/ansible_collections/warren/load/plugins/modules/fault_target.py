@@ -112,24 +112,13 @@ held:
   sample: {worker-1: 600}
 """
 
+from ..module_utils.generator.phases.arguments import PATH
 from ..module_utils.generator.phases.faults import fault_target
-from ..module_utils.generator.phases.runner import Arguments, run_query
-from ..module_utils.records import defaults
-
-ARGUMENTS: Arguments = {
-    "role": {"type": "str", "choices": list(fault_target.ROLES), "required": True},
-    "kind": {"type": "str", "required": True},
-    "count": {"type": "int", "default": defaults.FAULT_COUNT},
-    "hit": {"type": "list", "elements": "str", "default": []},
-    "anyway": {"type": "bool", "default": defaults.FAULT_ANYWAY},
-    "beside": {"type": "path"},
-    "after": {"type": "float", "default": 0.0},
-    "_fixed": {"type": "list", "elements": "str", "default": []},
-}
+from ..module_utils.generator.phases.runner import run_query
 
 
 def main() -> None:
-    run_query(fault_target.run, fault_target.Options, ARGUMENTS)
+    run_query(fault_target.run, fault_target.Options, role={"choices": list(fault_target.ROLES)}, beside=PATH)
 
 
 if __name__ == "__main__":

@@ -135,24 +135,12 @@ rpcs:
 """
 
 from ..module_utils.generator.phases import hold
-from ..module_utils.generator.phases.runner import Arguments, run_phase
-from ..module_utils.records import defaults
-
-ARGUMENTS: Arguments = {
-    "seconds": {"type": "float", "required": True},
-    "replicas": {"type": "int", "required": True},
-    "image": {"type": "str", "default": defaults.IMAGE},
-    "kinds": {"type": "str", "default": "", "no_log": True},
-    "churn": {"type": "float", "default": defaults.CHURN},
-    "churn_interval": {"type": "float", "default": defaults.CHURN_INTERVAL},
-    "purge": {"type": "bool", "default": defaults.CHURN_PURGE},
-    "interval": {"type": "float", "default": 5.0},
-    "hollow_workers": {"type": "path"},
-}
+from ..module_utils.generator.phases.arguments import NO_LOG, PATH
+from ..module_utils.generator.phases.runner import run_phase
 
 
 def main() -> None:
-    run_phase("hold", hold.run, hold.Options, ARGUMENTS, changing=("churn",))
+    run_phase("hold", hold.run, hold.Options, changing=("churn",), kinds=NO_LOG, hollow_workers=PATH)
 
 
 if __name__ == "__main__":

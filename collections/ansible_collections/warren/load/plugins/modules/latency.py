@@ -186,23 +186,12 @@ rpcs:
 """
 
 from ..module_utils.generator.phases import latency
-from ..module_utils.generator.phases.runner import CALLS, Arguments, run_phase
-from ..module_utils.records import defaults
-
-ARGUMENTS: Arguments = {
-    **CALLS,
-    "calls": {"type": "int", "default": 1000},
-    "rate": {"type": "float", "default": 16.7},
-    "concurrency": {"type": "int", "default": defaults.LATENCY_CONCURRENCY},
-    "probes": {"type": "int", "default": 0},
-    "probe_image": {"type": "str", "default": ""},
-    "generators": {"type": "list", "elements": "str", "default": []},
-    "beside_faults": {"type": "bool", "default": False},
-}
+from ..module_utils.generator.phases.arguments import CALLS
+from ..module_utils.generator.phases.runner import run_phase
 
 
 def main() -> None:
-    run_phase("latency", latency.run, latency.Options, ARGUMENTS, changing=("probes",))
+    run_phase("latency", latency.run, latency.Options, changing=("probes",), **CALLS)
 
 
 if __name__ == "__main__":

@@ -253,35 +253,13 @@ findings:
 """
 
 from ..module_utils.generator.phases import preflight
-from ..module_utils.generator.phases.runner import Arguments, run_query
-from ..module_utils.records import defaults
-
-ARGUMENTS: Arguments = {
-    "run_id": {"type": "str"},
-    "owner": {"type": "dict", "default": {}},
-    "lasts": {"type": "float", "default": 3600.0},
-    "ended": {"type": "list", "elements": "str", "default": []},
-    "methods": {"type": "list", "elements": "str", "choices": ["UpdateService", "UpdateServiceImage"], "default": []},
-    "workers": {"type": "int", "default": 1},
-    "worker_names": {"type": "list", "elements": "str", "default": []},
-    "to_spare": {"type": "int", "default": 0},
-    "hollow_prefix": {"type": "str", "default": ""},
-    "listed": {"type": "bool", "default": False},
-    "image": {"type": "str", "default": ""},
-    "containers": {"type": "int", "default": 0},
-    "per_node": {"type": "int", "default": 0},
-    "_spread": {"type": "dict"},
-    "container_memory": {"type": "float", "default": 0.0},
-    "outstanding": {"type": "int", "default": 1},
-    "hold": {"type": "float", "default": 0.0},
-    "hosts": {"type": "list", "elements": "dict", "default": []},
-    "allow_foreign": {"type": "bool", "default": defaults.ALLOW_FOREIGN},
-    "leader_timeout": {"type": "float", "default": 15.0},
-}
+from ..module_utils.generator.phases.runner import run_query
 
 
 def main() -> None:
-    run_query(preflight.run, preflight.Options, ARGUMENTS, may_pin=True)
+    run_query(
+        preflight.run, preflight.Options, may_pin=True, methods={"choices": ["UpdateService", "UpdateServiceImage"]}
+    )
 
 
 if __name__ == "__main__":

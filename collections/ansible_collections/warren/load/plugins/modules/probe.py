@@ -157,24 +157,13 @@ rpcs:
   version_added: 0.3.0
 """
 
+from ..module_utils.generator.phases.arguments import PATH
 from ..module_utils.generator.phases.faults import probe
-from ..module_utils.generator.phases.runner import Arguments, run_phase
-from ..module_utils.records import defaults
-
-ARGUMENTS: Arguments = {
-    "seconds": {"type": "float", "required": True},
-    "rate": {"type": "float", "default": defaults.PROBE_RATE},
-    "timeout": {"type": "float", "default": 1.0},
-    "least_outage": {"type": "float", "default": 0.2},
-    "shares_host_with": {"type": "list", "elements": "str", "default": []},
-    "_fault_markers": {"type": "path"},
-    "_fault_after": {"type": "float", "default": 0},
-    "_creates_only": {"type": "bool", "default": False},
-}
+from ..module_utils.generator.phases.runner import run_phase
 
 
 def main() -> None:
-    run_phase("probe", probe.run, probe.Options, ARGUMENTS)
+    run_phase("probe", probe.run, probe.Options, _fault_markers=PATH)
 
 
 if __name__ == "__main__":

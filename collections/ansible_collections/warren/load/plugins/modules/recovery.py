@@ -150,21 +150,13 @@ rpcs:
   version_added: 0.3.0
 """
 
+from ..module_utils.generator.phases.arguments import PATH
 from ..module_utils.generator.phases.faults import recovery
-from ..module_utils.generator.phases.runner import Arguments, run_phase
-from ..module_utils.records import defaults
-
-ARGUMENTS: Arguments = {
-    "beside": {"type": "path", "required": True},
-    "interval": {"type": "float", "default": 1.0},
-    "clock_factor": {"type": "float", "default": defaults.CLOCK_FACTOR},
-    "steady": {"type": "bool", "default": False},
-    "_restarts": {"type": "bool", "default": False},
-}
+from ..module_utils.generator.phases.runner import run_phase
 
 
 def main() -> None:
-    run_phase("recovery", recovery.run, recovery.Options, ARGUMENTS)
+    run_phase("recovery", recovery.run, recovery.Options, beside=PATH)
 
 
 if __name__ == "__main__":

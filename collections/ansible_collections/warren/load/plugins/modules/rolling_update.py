@@ -104,19 +104,11 @@ rpcs:
 """
 
 from ..module_utils.generator.phases.rollouts import rolling_update
-from ..module_utils.generator.phases.runner import Arguments, run_phase
-
-ARGUMENTS: Arguments = {
-    "image": {"type": "str", "default": ""},
-    "retag": {"type": "bool", "default": False},
-    "_own_registry": {"type": "bool", "default": False},
-    "interval": {"type": "float", "default": 0.1},
-    "stop_timeout": {"type": "float", "default": 30.0},
-}
+from ..module_utils.generator.phases.runner import run_phase
 
 
 def main() -> None:
-    run_phase("rolling_update", rolling_update.run, rolling_update.Options, ARGUMENTS, changing=("services",))
+    run_phase("rolling_update", rolling_update.run, rolling_update.Options, changing=("services",))
 
 
 if __name__ == "__main__":

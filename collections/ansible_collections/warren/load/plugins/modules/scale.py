@@ -100,18 +100,11 @@ rpcs:
 """
 
 from ..module_utils.generator.phases.rollouts import scale
-from ..module_utils.generator.phases.runner import Arguments, run_phase
-from ..module_utils.records import defaults
-
-ARGUMENTS: Arguments = {
-    "to": {"type": "str", "default": defaults.SCALE_TO},
-    "interval": {"type": "float", "default": 0.1},
-    "stop_timeout": {"type": "float", "default": 30.0},
-}
+from ..module_utils.generator.phases.runner import run_phase
 
 
 def main() -> None:
-    run_phase("scale", scale.run, scale.Options, ARGUMENTS, changing=("services",))
+    run_phase("scale", scale.run, scale.Options, changing=("services",))
 
 
 if __name__ == "__main__":

@@ -101,17 +101,11 @@ rpcs:
 """
 
 from ..module_utils.generator.phases import settle
-from ..module_utils.generator.phases.runner import Arguments, run_phase
-
-ARGUMENTS: Arguments = {
-    "seconds": {"type": "float", "required": True},
-    "interval": {"type": "float", "default": 5.0},
-    "outstanding": {"type": "int", "default": 16},
-}
+from ..module_utils.generator.phases.runner import run_phase
 
 
 def main() -> None:
-    run_phase("settle", settle.run, settle.Options, ARGUMENTS, changing=("deleted",))
+    run_phase("settle", settle.run, settle.Options, changing=("deleted",))
 
 
 if __name__ == "__main__":

@@ -152,23 +152,12 @@ rpcs:
 """
 
 from ..module_utils.generator.phases import throughput
-from ..module_utils.generator.phases.runner import CALLS, Arguments, run_phase
-
-ARGUMENTS: Arguments = {
-    **CALLS,
-    "calls": {"type": "int", "default": 1000},
-    "concurrency": {"type": "int", "default": 10},
-    "clients": {"type": "int", "default": 10},
-    "calls_each": {"type": "int", "default": 100},
-    "seconds": {"type": "float", "default": 60.0},
-    "probes": {"type": "int", "default": 0},
-    "probe_image": {"type": "str", "default": ""},
-    "generators": {"type": "list", "elements": "str", "default": []},
-}
+from ..module_utils.generator.phases.arguments import CALLS
+from ..module_utils.generator.phases.runner import run_phase
 
 
 def main() -> None:
-    run_phase("throughput", throughput.run, throughput.Options, ARGUMENTS, changing=("probe_services",))
+    run_phase("throughput", throughput.run, throughput.Options, changing=("probe_services",), **CALLS)
 
 
 if __name__ == "__main__":

@@ -19,7 +19,7 @@ from ...api.images import image_name_error
 from ...api.timers import HEARTBEAT
 from ...node.symptoms import NO_CONNECTION, NO_WORKERS, WRONG_REPLY, Symptom, symptom
 from ...records import defaults
-from ...records.host_report import worker_nodes
+from ...records.host_report import HostFacts, HostReport, worker_nodes
 from ...text.host_trouble import by_reason
 from ...text.units import clock, pluralize, truncate_list
 from .worker_memory import Forecast, SpreadClaim, shortage
@@ -28,7 +28,6 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from ...records.cluster_view import ClusterView, ManagerRow, MemoryNeed
-    from ...records.host_report import HostFacts, HostReport
 
 MAX_NAMES_LISTED = 5  # maximum number of items to name in one message
 MANAGER_MEMORY_MB = 256  # a manager's memory target in Warren's load testing guide, in MB

@@ -51,7 +51,7 @@ class Options:
     run_id: str
     services: int
     replicas: int
-    image: str
+    image: str = defaults.IMAGE
     concurrency: int = defaults.CREATE_CONCURRENCY
     rate: float = defaults.CREATE_RATE
     first: int = 1

@@ -62,7 +62,7 @@ class Options:
     run_id: str
     seconds: float
     replicas: int
-    image: str
+    image: str = defaults.IMAGE
     churn: float = defaults.CHURN
     churn_interval: float = defaults.CHURN_INTERVAL
     purge: bool = defaults.CHURN_PURGE

@@ -17,7 +17,7 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 
 from ...api import call_times
-from ...api.channel import CERTIFICATE_REMEDY, GRPC_IMPORT_ERROR, MODES, Security, refuses_client
+from ...api.channel import CERTIFICATE_REMEDY, GRPC_IMPORT_ERROR, Security, refuses_client
 from ...api.cluster import Cluster, Manager
 from ...api.errors import (
     DeadlineExceeded,
@@ -33,12 +33,11 @@ from ...api.http2 import HPACK_IMPORT_ERROR
 from ...api.message_classes import PROTOBUF_IMPORT_ERROR
 from ...node import symptoms
 from ...node.state import state_folder
-from ...records import defaults, journal
+from ...records import journal
 from ...records.record import ABSENT
 from ...records.step import StepRecord
 from ...text import masking, untrusted
 from ..claims.claims import renewing
-from ..engine.arrivals import KINDS
 from ..engine.loop import Stop, run
 from ..engine.reporter import Reporter, parse_limits
 from ..libraries import lacking
@@ -46,7 +45,7 @@ from ..polling import withdrawal
 from ..polling.observing import most_frequent
 from ..polling.record_watch import watch_nodes, watch_records
 from ..polling.retries import Retries
-from ..timing.methods import DEFAULT
+from .arguments import RUN, Arguments, spec_of
 
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Coroutine, Mapping
@@ -54,53 +53,8 @@ if t.TYPE_CHECKING:
     from _typeshed import DataclassInstance
 
     OpenCluster = Callable[[], Awaitable[Cluster]]
-Arguments = dict[str, dict[str, object]]
 Options = t.TypeVar("Options", bound="DataclassInstance")
 T = t.TypeVar("T")
-CONNECTION: Arguments = {
-    "managers": {
-        "type": "list",
-        "elements": "dict",
-        "required": True,
-        "options": {
-            "name": {"type": "str", "required": True},
-            "api_address": {"type": "str", "required": True},
-            "raft_address": {"type": "str"},
-        },
-    },
-    "dialect": {"type": "str", "choices": ["auto", "tasks", "containers"], "default": defaults.DIALECT},
-    "tls": {"type": "str", "choices": list(MODES), "default": defaults.TLS},
-    "ca_file": {"type": "path"},
-    "tls_name": {"type": "str", "default": defaults.TLS_NAME},
-    "client_cert_file": {"type": "path"},
-    "client_key_file": {"type": "path"},
-    "pin_file": {"type": "path"},
-    "follow_unlisted": {"type": "bool", "default": defaults.FOLLOW_UNLISTED},
-}
-RUN: Arguments = {
-    "run_id": {"type": "str", "required": True},
-    "work_dir": {"type": "path", "required": True},
-    "deadline": {"type": "float", "default": 300.0},
-    "step": {"type": "str"},
-    "run_dir": {"type": "path"},
-    "limits": {"type": "dict"},
-    "_masked": {"type": "str", "no_log": True},
-}
-CALLS: Arguments = {
-    "methods": {"type": "list", "elements": "str", "default": [DEFAULT]},
-    "arrivals": {"type": "str", "choices": list(KINDS), "default": defaults.LATENCY_ARRIVALS},
-    "seed": {"type": "int"},
-    "window": {"type": "float", "default": 60.0},
-    "clock_factor": {"type": "float", "default": defaults.CLOCK_FACTOR},
-    "calibration": {"type": "float", "default": 0.0},
-    "warm_up": {"type": "float", "default": 0.0},
-    "give_up": {"type": "bool", "default": defaults.GIVE_UP},
-    "outstanding": {"type": "int", "default": 1000},
-    "timeout": {"type": "float", "default": 10.0},
-    "manager": {"type": "str"},
-    "shares_host_with": {"type": "list", "elements": "str", "default": []},
-    "watch_containers": {"type": "bool", "default": False},
-}
 
 
 def error_message(error: Exception) -> str:
@@ -220,16 +174,17 @@ def run_phase(
     name: str,
     phase: Callable[[Cluster, Options, Reporter], Awaitable[Mapping[str, object]]],
     kind: type[Options],
-    arguments: Arguments,
     *,
     changing: tuple[str, ...] = (),
     would_change: tuple[str, ...] = (),
     renews_claim: bool = True,
+    **refinements: Mapping[str, object],
 ) -> None:
     """Run the coroutine function ``phase`` as the main function of an Ansible module, and exit the module.
 
     ``kind`` is the dataclass of the phase's options. If the class has a ``check_mode`` field, the phase handles check
     mode itself. If the class has a ``journaled()`` method, only the options that it returns are written to the journal.
+    ``refinements`` adds to the argument spec that follows from the class.
 
     The module reports ``changed`` if any measurement named in ``changing`` is nonzero. A read-only phase leaves it
     empty. In check mode, the measurements named in ``would_change`` count as well.
@@ -239,7 +194,7 @@ def run_phase(
 
     The module returns a StepRecord.
     """
-    module = _module({**CONNECTION, **RUN, **arguments})
+    module = _module(RUN | spec_of(kind, refinements))
     params = {**module.params, "check_mode": module.check_mode}
     work_dir, run_dir = Path(params["work_dir"]), Path(params["run_dir"] or params["work_dir"])
     step = params["step"] or name
@@ -306,15 +261,16 @@ def run_phase(
 def run_query(
     query: Callable[[OpenCluster, Options], Awaitable[Mapping[str, object]]],
     kind: type[Options],
-    arguments: Arguments,
+    *,
     may_pin: bool = False,
+    **refinements: Mapping[str, object],
 ) -> None:
     """Run ``query`` as the main function of a read-only Ansible module, and exit the module with its result.
 
     If ``may_pin`` is true and the leader is not among the listed managers, its certificate is trusted on first use. Set
     it for a query that runs before the load test, so that the run's plan can show that certificate.
     """
-    module = _module({**CONNECTION, **arguments})
+    module = _module(spec_of(kind, refinements))
     params = {**module.params, "check_mode": module.check_mode}
 
     async def body(_stop: Stop) -> Mapping[str, object]:

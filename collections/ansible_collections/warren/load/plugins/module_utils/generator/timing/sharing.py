@@ -238,7 +238,7 @@ class Sender:
         return None
 
 
-@dataclasses.dataclass(frozen=True)
+@dataclasses.dataclass(frozen=True, kw_only=True)
 class Options(CallOptions):
     """The options of an additional load generator.
 
@@ -246,10 +246,10 @@ class Options(CallOptions):
     ``place`` is this generator's index in ``generators``.
     """
 
-    calls: int = 1
-    rate: float = 1.0
-    generators: list[str] = dataclasses.field(default_factory=list)
-    place: int = 1
+    calls: int
+    rate: float
+    generators: list[str]
+    place: int
 
     def __post_init__(self) -> None:
         super().__post_init__()

@@ -68,7 +68,7 @@ def test_a_module_returns_errors_as_plain_strings(monkeypatch, tmp_path):
     monkeypatch.setattr(runner, "_module", lambda _arguments: module)
     monkeypatch.setattr(runner, "connect", AsyncMock(return_value=contextlib.nullcontext()))
     phase = AsyncMock(return_value={"errors": {CUT_OFF: 1}})
-    runner.run_phase("latency", phase, dataclasses.make_dataclass("Options", []), {}, renews_claim=False)
+    runner.run_phase("latency", phase, dataclasses.make_dataclass("Options", []), renews_claim=False)
     assert list(map(type, module.exit_json.call_args.kwargs["measurements"]["errors"])) == [str]
 
 
@@ -91,7 +91,6 @@ def test_the_cleanup_runs_in_check_mode_and_reports_what_it_would_change(module_
             "cleanup",
             phase,
             cleanup.Options,
-            {},
             changing=("writes",),
             would_change=("services_found",),
             renews_claim=False,
@@ -107,7 +106,7 @@ def test_a_changing_phase_without_a_check_mode_is_skipped_in_check_mode(module_i
     phase = AsyncMock()
     options_class = dataclasses.make_dataclass("Options", ["run_id"])
     with pytest.raises(SystemExit):
-        runner.run_phase("create", phase, options_class, {}, changing=("created",))
+        runner.run_phase("create", phase, options_class, changing=("created",))
     phase.assert_not_called()
     assert module_in_check_mode.exit_json.call_args.kwargs["changed"] is True
 
@@ -121,5 +120,5 @@ def test_the_journal_on_the_generator_has_no_value_that_warren_quotes(module_in_
         return {"errors": {error: 1}}
 
     with pytest.raises(SystemExit):
-        runner.run_phase("create", phase, dataclasses.make_dataclass("Options", []), {}, renews_claim=False)
+        runner.run_phase("create", phase, dataclasses.make_dataclass("Options", []), renews_claim=False)
     assert (tmp_path / "journal.jsonl").read_text().count("cannot store (removed) (UNKNOWN)") == 2
