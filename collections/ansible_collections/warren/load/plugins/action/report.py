@@ -52,8 +52,12 @@ class ActionModule(ControllerAction):
 
     def report(self, options: ReportOptions, task_vars: dict[str, object]) -> dict[str, object]:
         """Fetch the samples, write the results and print the summary. Failed objectives do not fail the task."""
-        environment = {"program": None, "hosts": [], **options["environment"]}
-        options["environment"] = {**environment, "controller": describe_controller()}
+        options["environment"] = {
+            "program": None,
+            "hosts": [],
+            **options["environment"],
+            "controller": describe_controller(),
+        }
         secrets = collect_secrets(task_vars, self._templar.template)
         inventory = command_line.inventory_sources()
         if not self.of_killed and (command := record(inventory, ansible_compat.load_extra_vars(self._loader))):

@@ -26,12 +26,12 @@ from ansible_collections.warren.load.plugins.module_utils.generator.removal impo
 from ansible_collections.warren.load.plugins.module_utils.generator.removal.purge import DELETE_ATTEMPTS
 from ansible_collections.warren.load.plugins.module_utils.judge import judging
 from ansible_collections.warren.load.plugins.module_utils.records.run_names import new_run_id
-from ansible_collections.warren.load.plugins.plugin_utils.phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils.plan.expansion import built_in_steps
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.fold import fold
 from ansible_collections.warren.load.tests.confusion.worlds import rows
+from ansible_collections.warren.load.tests.support.observations import observations_of
 from ansible_collections.warren.load.tests.support.phases import run_phase
 from ansible_collections.warren.load.tests.support.worlds import World, simulator
 
@@ -60,7 +60,7 @@ def load_test(world, folder, *, discard=True):
                 ("cleanup", cleanup, cleanup.Options(run_id, losses_judged=True, interval=0.1, discard=discard)),
             )
         }
-        seen = Observations(hollow=fleet.stats())
+        seen = observations_of(hollow=fleet.stats())
     found = fold(built_in_steps("load"), json.loads(json.dumps(records)), {}, seen)
     return assemble(
         {

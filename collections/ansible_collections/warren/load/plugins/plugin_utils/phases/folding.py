@@ -9,10 +9,13 @@ import dataclasses
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from ...module_utils.node.processes.start_crash import StartCrash
 from ...module_utils.records.measurement import tree_at
 from ...module_utils.records.measurements import tree
-from ...module_utils.records.measurements.resources import Resources
+from ...module_utils.records.measurements.profiles import ProfileReport
+from ...module_utils.records.measurements.resources import Cost, HollowStats, Resources
+from ...module_utils.records.measurements.start import StartCrashRow
+from ...module_utils.records.run_containers import Reported, Retirement, RunContainers
+from ...module_utils.records.sampling import Removal, SamplerResult
 from ...module_utils.records.step import StepRecord
 from ..measure.bed_failures import LostHost
 from ..measure.clocks import Clocks
@@ -25,16 +28,14 @@ class Observations:
     """The data that was collected outside the steps, such as samples and profiles. A killed run has none of it."""
 
     resources: Resources = dataclasses.field(default_factory=Resources)  # the combined results of the samplers
-    hollow: Measurements = dataclasses.field(default_factory=dict)  # the statistics of the hollow workers
-    profiles: Measurements = dataclasses.field(default_factory=dict)  # the result of the profile_report module
-    samplers: Sequence[Measurements] = ()  # the results of the sampler module
-    removed: Sequence[Measurements] = ()  # the results of removing leftover containers from the hosts
-    # The run's containers as Warren's API reported them.
-    containers: Measurements = dataclasses.field(default_factory=dict)
-    retired: Measurements = dataclasses.field(default_factory=dict, kw_only=True)  # those that had to stop, by id
-    # Until when Warren reported them as running. See module_utils/generator/checks/reported.py.
-    reported: Measurements = dataclasses.field(default_factory=dict, kw_only=True)
-    hosts: Sequence[Measurements] = ()  # each with its name and clock_offset
+    hollow: HollowStats = dataclasses.field(default_factory=HollowStats)
+    profiles: ProfileReport = dataclasses.field(default_factory=ProfileReport)
+    samplers: Sequence[SamplerResult] = ()
+    removed: Sequence[Removal] = ()
+    containers: RunContainers = dataclasses.field(default_factory=RunContainers)
+    retired: Mapping[str, Retirement] = dataclasses.field(default_factory=dict, kw_only=True)  # by container id
+    reported: Reported = dataclasses.field(default_factory=Reported, kw_only=True)
+    hosts: Sequence[Mapping[str, object]] = ()  # each with its name and clock_offset
     generator: str = ""
     workers: Sequence[str] = ()  # the hosts that run containers
     has_hollow_workers: bool = False
@@ -42,7 +43,7 @@ class Observations:
     # The workers that must stay ready. Those of a hollow fleet and of excused unreachable hosts are not among them.
     required_workers: Sequence[str] = dataclasses.field(default=(), kw_only=True)
     fixed: Sequence[str] = dataclasses.field(default=(), kw_only=True)  # known defects that are listed as fixed
-    start_crashes: Sequence[StartCrash] = dataclasses.field(default=(), kw_only=True)
+    start_crashes: Sequence[StartCrashRow] = dataclasses.field(default=(), kw_only=True)
     lost_hosts: Sequence[LostHost] = dataclasses.field(default=(), kw_only=True)
     fault_target: str = ""
     foreign: bool = False  # True if the cluster was not started by these playbooks
@@ -51,7 +52,7 @@ class Observations:
     simulated: bool = False
     profiles_dir: str = ""  # where the profiles that the user asked for are stored
     # The costs that a side-by-side round read from the manager itself. They replace those from the samples.
-    cost: Measurements = dataclasses.field(default_factory=dict, kw_only=True)
+    cost: Cost = dataclasses.field(default_factory=Cost, kw_only=True)
 
     @property
     def uncertainties(self) -> dict[str, float]:

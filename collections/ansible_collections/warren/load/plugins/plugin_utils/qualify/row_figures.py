@@ -209,10 +209,10 @@ def kept_counts(runs: Runs) -> str:
     texts = []
     for resource, unit in kept.UNITS.items():
         counted = [(run, usages) for run in runs if (usages := kept.usages(run, resource))]
-        for run, usages in sorted(counted, key=lambda pair: -pair[1][0].retained["kept"])[:1]:
+        for run, usages in sorted(counted, key=lambda pair: -pair[1][0].retained.kept)[:1]:
             retained, manager_count = usages[0].retained, len(kept.managers(run))
             coverage = f" ({len(usages)} of {manager_count} managers)" if len(usages) < manager_count else ""
-            texts.append(f"{unit} {retained['first']:,} to {retained['last']:,}{coverage}")
+            texts.append(f"{unit} {retained.first:,} to {retained.last:,}{coverage}")
     return ", ".join(texts)
 
 

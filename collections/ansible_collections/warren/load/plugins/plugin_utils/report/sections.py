@@ -9,13 +9,14 @@ from __future__ import annotations
 import itertools
 import typing as t
 
-from ...module_utils.records.figures import Figure
+from ...module_utils.records.figures import Figure, Spread
 from ...module_utils.records.measurement import read, tail_of, value_of
 from ...module_utils.records.measurements.calls import LatencyResult, MethodCalls, ProbeServices
 from ...module_utils.records.measurements.processes import PeakPhase, ProcessRow
 from ...module_utils.records.measurements.resources import Cost
 from ...module_utils.records.measurements.services import AwaitResult, CleanupResult, CreateResult
 from ...module_utils.records.measurements.tree import Measurements
+from ...module_utils.records.shapes import load
 from ...module_utils.text.units import number, pluralize, quantity
 from ..display.blocks import Fact, Note, Section, Table
 from ..display.wording import rate_text
@@ -313,7 +314,7 @@ def _steps(document: Results) -> Iterator[Entry]:
     for key, step in steps.items():  # a user's step can have any keys
         calls = planned if isinstance(planned := step.get("planned"), dict) and planned else step
         if "response_time" in calls and "method" in calls:
-            yield from percentiles(key, calls["response_time"], "p50 p95 p99 max")
+            yield from percentiles(key, load(Spread, calls["response_time"]), "p50 p95 p99 max")
             continue
         figures = (
             STEP_FIGURES if any(isinstance(value, list) or name == "causes" for name, value in step.items()) else step

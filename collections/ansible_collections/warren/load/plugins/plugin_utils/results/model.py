@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils.api.known_defects import DefectState
 from ...module_utils.judge.model import Conclusion, Judgement
 from ...module_utils.records.audit import RunAudit
 from ...module_utils.records.figures import Figure, Megabytes
@@ -21,31 +20,6 @@ from .history_entries import ExampleHistory as ExampleHistory  # noqa: PLC0414
 
 Measurements = dict[str, object]
 """A tree of measurements, whose keys depend on the phases. Read it with the functions in measurement.py."""
-Audit = dict[str, object]
-"""A tree of checks on whether the generators and the hosts were fit to measure."""
-
-
-class MeasuredValue(t.TypedDict):
-    """A measured number, as stored in results.json. ``low`` and ``high`` are its 95 % confidence interval or bounds."""
-
-    value: float | None
-    unit: str
-    low: t.NotRequired[float | None]
-    high: t.NotRequired[float | None]
-    n: t.NotRequired[int | None]
-    effective: t.NotRequired[int]  # the effective sample size, which allows for correlation between the samples
-    largest: t.NotRequired[float]
-    max: t.NotRequired[float]  # the largest sample; set if there are too few samples for the percentile
-    at_least: t.NotRequired[bool]  # the value is only a lower bound
-    coverage: t.NotRequired[str]
-    complete: t.NotRequired[bool]
-    example: t.NotRequired[str]
-    timers: t.NotRequired[float | None]  # the part of a duration spent waiting for Warren's timers
-    capped: t.NotRequired[str]  # the setting that capped this rate or count
-    missing: t.NotRequired[int]  # the number of calls that got no reply
-    worst: t.NotRequired[float | None]  # the worst-case value, assuming that the unanswered calls were the slowest
-    starved: t.NotRequired[float]  # the fraction of the value that a manager spent waiting for a CPU
-    unjudged: t.NotRequired[str]  # the reason why the value is not judged against a limit
 
 
 class PhaseRow(t.TypedDict):
@@ -305,16 +279,6 @@ class AnatomyRow(t.TypedDict):
     ]
 
 
-class DefectRow(t.TypedDict):
-    """What a run saw of a known defect, in ``measurements.defects``. It showed in ``count`` of ``of`` chances."""
-
-    state: DefectState
-    count: t.NotRequired[int]
-    of: t.NotRequired[int]
-    doubtful: t.NotRequired[bool]  # its symptom showed, but a crash or failed heartbeats may explain that
-    note: str
-
-
 class FindingRow(t.TypedDict, total=False):
     """Something that explains the results."""
 
@@ -409,8 +373,8 @@ class Results(t.TypedDict):
 class Outcome(t.TypedDict):
     """The combined results of all steps of a run, ready to be judged and reported."""
 
-    measurements: Measurements
-    audit: Audit
+    measurements: tree.Measurements
+    audit: RunAudit
     phases: list[PhaseRow]
     problems: list[str]
 

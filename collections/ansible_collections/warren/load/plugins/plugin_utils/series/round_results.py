@@ -12,7 +12,11 @@ import typing as t
 from ...module_utils.generator.side_by_side.spec import CHECKS
 from ...module_utils.judge import per_step, rows
 from ...module_utils.judge.judging import Objectives
-from ...module_utils.records.measurement import rows_at, text_at, texts_at
+from ...module_utils.records.measurements.profiles import ProfileReport
+from ...module_utils.records.measurements.resources import Cost
+from ...module_utils.records.measurements.tree import Measurements
+from ...module_utils.records.sampling import SamplerResult
+from ...module_utils.records.shapes import load
 from ...module_utils.records.step import StepRecord
 from ..measure.containers import fleet_stats
 from ..measure.processes import process_figures
@@ -23,17 +27,17 @@ from ..results.model import Owed
 from ..results.plain_data import encode
 from ..results.run_folders import prepare, write
 from ..run.end import verdict
-from ..run.end.assembly import assemble
+from ..run.end.assembly import TimedRun, assemble
 from ..run.end.fold import Recorded
 
 if t.TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Mapping, Sequence
     from pathlib import Path
 
     from ...module_utils.generator.side_by_side.spec import SideResult
     from ...module_utils.text.masking import Secrets
     from ..phases.step import StepOutline
-    from ..results.model import Measurements, Results
+    from ..results.model import Environment, Results
 
 # The objectives for which a round has measurements.
 OBJECTIVES = (
@@ -55,40 +59,40 @@ _FILE = re.compile(r"trace\.json|(profiles|samples)/[\w-]+(\.\w+)+")
 class Known(t.NamedTuple):
     """The parts of a side's results.json that the controller knows without the round."""
 
-    run: Measurements
-    environment: Measurements
+    run: TimedRun
+    environment: Environment
     marks: list[str]
     reads_back: bool  # whether the round was asked to read creates back
 
 
-def judge(side: SideResult, run_facts: Known, objectives: Sequence[Measurements], secrets: Secrets) -> Results:
+def judge(side: SideResult, run_facts: Known, objectives: Sequence[Mapping[str, object]], secrets: Secrets) -> Results:
     """Return the content of a side's results.json."""
-    host = text_at(run_facts.environment, "generator")
-    samplers = [{**side["sampler"], "item": {"host": host}}] if side["sampler"] else []
+    host = run_facts.environment.get("generator") or ""
+    samplers = [load(SamplerResult, {**side["sampler"], "item": {"host": host}})] if side["sampler"] else []
     observations = Observations(
         resources=process_figures.merge_sampler_results(samplers, managers=1),
-        hollow=fleet_stats.merge_stats(rows_at(side["sampler"], "hollow")),
-        profiles={"profiles": side["profiles"]},
-        hosts=rows_at(run_facts.environment, "hosts"),
+        hollow=fleet_stats.merge_stats([stats for sampler in samplers for stats in sampler.hollow]),
+        profiles=load(ProfileReport, {"profiles": side["profiles"]}),
+        hosts=run_facts.environment["hosts"],
         generator=host,
         has_hollow_workers=True,
         managers=1,
         simulated="simulator" in run_facts.marks,
-        cost=side["cost"],
-        fixed=texts_at(run_facts.run, "fixed"),
+        cost=load(Cost, side["cost"]),
+        fixed=run_facts.run["fixed"],
     )
-    records = t.cast("dict[str, StepRecord]", side["records"])
+    records = load(dict[str, StepRecord], side["records"])
     # A manager that did not start has no sampler to measure the disk, but a round has only one host.
-    full_disk_record = {ROUND: {"_full_disk": True}} if not samplers and _NO_SPACE in side["error"].lower() else {}
+    full_disk = {ROUND: StepRecord(_full_disk=True)} if not samplers and _NO_SPACE in side["error"].lower() else {}
     recorded = Recorded(
         _STEPS,
-        records | t.cast("dict[str, StepRecord]", full_disk_record),
+        records | full_disk,
         {ROUND: side["error"]} if side["error"] else {},
         observations,
-        side["start_up"],
+        load(Measurements, side["start_up"]),
     )
     applicable = rows.load_rows([row for row in objectives if row["id"] in OBJECTIVES])
-    scale, fail_at = text_at(run_facts.run, "scale"), text_at(run_facts.run, "fail_at")
+    scale, fail_at = run_facts.run["scale"], run_facts.run["fail_at"]
     owed = _owed(applicable, run_facts) if records else []
     folded, judgement = verdict.judge(
         verdict.Case(
@@ -108,7 +112,7 @@ def judge(side: SideResult, run_facts: Known, objectives: Sequence[Measurements]
             "measurements": folded["measurements"],
             "audit": folded["audit"],
             "_verdict": judgement,
-            "findings": [*folded["problems"], *records.get(CHECKS, {}).get("problems", [])],
+            "findings": [*folded["problems"], *records.get(CHECKS, StepRecord()).problems],
             "records": {},
             "files": sorted(filter(_FILE.fullmatch, side["files"])),
         },

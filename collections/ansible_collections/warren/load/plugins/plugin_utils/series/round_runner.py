@@ -20,12 +20,14 @@ import shutil
 import typing as t
 
 from ...module_utils.generator.checks import read_back
+from ...module_utils.records import shapes
 from ...module_utils.records.measurement import require
 from ...module_utils.records.run_names import new_run_id
 from ...module_utils.text.masking import Secrets
 from ...module_utils.text.untrusted import displayable_url
 from ..compare.compared_measures import compared_objectives
 from ..paths import COLLECTION
+from ..results.model import Environment
 from ..results.plain_data import plain
 from ..results.redaction import collect_secrets
 from ..results.run_folders import write
@@ -43,7 +45,8 @@ if t.TYPE_CHECKING:
     from pathlib import Path
 
     from ...module_utils.generator.side_by_side.spec import SideResult, SideSpec, Spec
-    from ..results.model import Environment, Results, RunDescription
+    from ..results.model import Results
+    from ..run.end.assembly import TimedRun
     from .record import Series
     from .request import SideProgram
     from .round_host import Installed, RoundHost
@@ -101,7 +104,7 @@ class Rounds:
         documents = {}
         for side in (side for side in spec["sides"] if side["name"] in sides):
             run_facts = self._run_facts(batch, side, reads_back=bool(spec["read_back"]))
-            run_facts.run.update(started=started, finished=_now().isoformat(), seed=spec["seed"])
+            run_facts.run.update({"started": started, "finished": _now().isoformat(), "seed": spec["seed"]})
             documents[side["name"]] = round_results.judge(sides[side["name"]], run_facts, objectives, self._secrets)
         _check_test_bed(list(documents.values()))
         for name, document in documents.items():
@@ -174,7 +177,7 @@ class Rounds:
     def _run_facts(self, batch: RoundBatch, side: SideSpec, *, reads_back: bool) -> round_results.Known:
         cluster, load, program_side = self._cluster, batch.load, batch.program_of(side["name"])
         program, recorded_inputs = self._host.installed.programs[program_side], self._recorded_inputs
-        run: RunDescription = {
+        run: TimedRun = {
             "id": side["id"],
             "cluster": cluster["name"],
             "scenario": QUICK,
@@ -194,7 +197,7 @@ class Rounds:
         }
         name = os.path.basename(displayable_url(self._programs[program_side].source))
         identity = {key: program[key] for key in ("path", "sha256", "version") if program}
-        environment: Environment = {
+        environment = {
             "program": {"name": name, "simulator": not program, **identity},
             "hosts": [self._host.installed.facts],
             "generator": cluster["generator"],
@@ -205,7 +208,7 @@ class Rounds:
             "controller": describe_controller(),
         }
         marks = ["hollow", "shared-host"] if program else ["simulator", "hollow", "shared-host"]
-        return round_results.Known(run, environment, marks, reads_back)
+        return round_results.Known(run, shapes.load(Environment, environment), marks, reads_back)
 
     @functools.cached_property
     def _recorded_inputs(self) -> recorded.RecordedInputs:

@@ -19,6 +19,7 @@ from ...phases.step import RunOptions
 from ...plan.plan import Plan, Profiling
 from ...plan.schedule import Schedule
 from ...report.wording import build_text
+from ...results.model import TestedProgram
 from ...results.plain_data import plain
 from ...results.results_error import ResultsError
 from ...results.run_folders import run_folder
@@ -193,7 +194,7 @@ def _plan(run: Run) -> None:
     run.state.plan, run.state.identity = data, identity
 
 
-def _program(run: Run) -> dict[str, object]:
+def _program(run: Run) -> TestedProgram:
     """Return the program that the run tests. In check mode, that is the one that it would start."""
     if run.check_mode and run.settings["ours"] and not run.settings["simulated"]:
         checksums = (file["sha256"] for file in survey.given_files(run).values())

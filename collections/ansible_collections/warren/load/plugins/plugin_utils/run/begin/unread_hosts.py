@@ -9,7 +9,7 @@ A host is excused only if --limit leaves it out, or if warren_load_missing_worke
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 
 from ....module_utils.text.host_trouble import by_reason
 from ....module_utils.text.units import truncate_list
@@ -53,14 +53,14 @@ def _excused(run: Run) -> set[str]:
     return {*state.missing_workers, *(name for name in state.hosts_to_watch if name not in state.watched)}
 
 
-def _failures(run: Run) -> Iterator[tuple[str, Result]]:
+def _failures(run: Run) -> Iterator[tuple[str, Mapping[str, object]]]:
     """Yield each host whose inspection or sampler failed, with the result."""
     yield from ((name, report) for name, report in run.state.inspected.items() if _has_failed(report))
     for name, watched in run.state.watched.items():
         yield from ((name, result) for result in watched["samplers"] if _has_failed(result))
 
 
-def _has_failed(result: Result) -> bool:
+def _has_failed(result: Mapping[str, object]) -> bool:
     return bool(result.get("failed") or result.get("unreachable"))
 
 

@@ -13,7 +13,9 @@ from pathlib import Path
 from ....module_utils.generator.checks.events import read_intact
 from ....module_utils.judge.model import Judgement
 from ....module_utils.records import shapes
-from ....module_utils.records.measurement import require, rows_at, texts_at, tree_at
+from ....module_utils.records.audit import RunAudit
+from ....module_utils.records.measurements.checks import LostWorkers
+from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.step import StepRecord
 from ....module_utils.records.unreadable import UnreadableTally
 from ....module_utils.text.masking import NOTHING_KNOWN, Secrets
@@ -28,19 +30,19 @@ from ...report.command import offered
 from ...report.problems import problems, verdict_reason
 from ...results.loader import SCHEMA, parse_timestamp
 from ...results.model import (
-    Audit,
+    Environment,
     ExampleHistory,
     FindingRow,
-    Measurements,
     Outcome,
-    Owed,
     PhaseRow,
     PlanData,
     Results,
+    RunDescription,
     RunJudgement,
     Timeline,
 )
 from ...results.plain_data import plain
+from ...results.results_error import ResultsError
 from ...results.run_folders import run_id
 from ...results.size_limit import truncate_to_fit
 from .timeline import timeline
@@ -57,16 +59,23 @@ class JudgeResult(t.TypedDict, total=False):
     msg: str
 
 
+class TimedRun(RunDescription, total=False):
+    """A run with its times, as ISO 8601 text or Unix seconds."""
+
+    started: object
+    finished: object
+
+
 class ReportOptions(t.TypedDict):
     """The arguments of the ``report`` module."""
 
-    run: dict[str, object]
+    run: TimedRun
     marks: list[str]
     phases: list[PhaseRow]
-    environment: dict[str, object]
+    environment: Environment
     plan: PlanData
     measurements: Measurements
-    audit: Audit
+    audit: RunAudit
     judgement: t.NotRequired[JudgeResult | None]
     findings: list[str]
     records: Mapping[str, StepRecord]
@@ -81,13 +90,17 @@ class ReportOptions(t.TypedDict):
 def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN, journal: Path | None = None) -> Results:
     """Build the content of results.json from the ``report`` module's arguments, with ``secrets`` masked.
 
-    The run's ``journal`` provides the histories.
+    The run's ``journal`` provides the histories. Raises ResultsError.
     """
+    try:
+        options = shapes.load(ReportOptions, {**options, "run": {**options["run"], "id": run_id(options["run"])}})
+    except shapes.Damaged as damage:
+        raise ResultsError(f"The option {damage}", "give what docs/results.schema.json describes") from damage
     run, started, duration = _describe_run(options)
     outcome, judgement = _ruling(options)
-    measurements = dict(outcome["measurements"])
+    measurements = outcome["measurements"]
     histories_by_id = _histories(judgement["objectives"], measurements, journal, options.get("_lives") or {})
-    steps = anatomy(measurements, run, options["environment"])
+    steps = anatomy(measurements, shapes.load(RunDescription, run), options["environment"])
     unmasked = {
         "schema": SCHEMA,
         "run": run,
@@ -95,7 +108,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN, journal: 
         "plan": options["plan"],
         "measurements": measurements,
         "audit": options["audit"],
-        "cleanup": measurements.get("cleanup", {}),
+        "cleanup": measurements.cleanup,
         **_timeline(measurements, started, Clocks.of_environment(options["environment"])),
         **({"anatomy": steps} if steps else {}),
         **({"histories": histories_by_id} if histories_by_id else {}),
@@ -113,8 +126,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN, journal: 
 
 def _describe_run(options: ReportOptions) -> tuple[dict[str, object], datetime.datetime | None, float | None]:
     """Return the ``run`` section, the run's start, and its duration, which is negative if the clock was set back."""
-    run = dict(options["run"])
-    run["id"] = run_id(run)
+    run: dict[str, object] = dict(options["run"])
     started = parse_timestamp(run.get("started"))
     finished = parse_timestamp(run.get("finished"))
     run["started"] = started.isoformat(timespec="seconds") if started else None
@@ -143,9 +155,9 @@ def _ruling(options: ReportOptions) -> Ruling:
         Case(
             outcome,
             judge_result.get("judgements", []),
-            owed=t.cast(list[Owed], rows_at(options["plan"], "owed")),
-            setup=Setup(options["environment"], options["marks"], texts_at(options["run"], "fixed")),
-            why_unjudged=" ".join(str(judge_result.get("msg") or "").split()),
+            owed=options["plan"].get("owed", []),
+            setup=Setup(options["environment"], options["marks"], options["run"].get("fixed", [])),
+            why_unjudged=" ".join(judge_result.get("msg", "").split()),
         )
     )
 
@@ -189,9 +201,9 @@ def _histories(
         return {}
     replay = Replay(events)
     if wrong := histories.wrong_replies(replay):
-        measurements["replies"] = {**tree_at(measurements, "replies"), **wrong}
-    if silent := replay.silences(texts_at(measurements, "workers.lost_names")):
-        measurements["workers"] = {**tree_at(measurements, "workers"), "silent": silent}
+        measurements.replies |= wrong
+    if silent := replay.silences(measurements.workers.lost_names):
+        measurements.workers |= LostWorkers(silent=silent)
     return histories.build(misses, measurements, replay, lives)
 
 
@@ -206,11 +218,10 @@ def _clock_set_back(seconds: float) -> FindingRow:
 
 def _timeline(measurements: Measurements, started: datetime.datetime | None, clocks: Clocks) -> dict[str, Timeline]:
     """Return ``{"timeline": ...}`` for the results, or {} if the run neither injected faults nor polled for outages."""
-    faults, polls = rows_at(measurements, "faults.faults"), tree_at(measurements, "probe")
+    faults, polls = measurements.faults.faults, measurements.probe
     if not (faults or polls):
         return {}
     if started:
-        run_start = clocks.from_controller(started.timestamp())
-    else:
-        run_start = require(polls, "started") if polls else require(faults[0], "start")
-    return {"timeline": timeline(run_start, faults, measurements)}
+        return {"timeline": timeline(clocks.from_controller(started.timestamp()), measurements)}
+    first_sign = polls.started or min((fault.start for fault in faults), default=None)
+    return {} if first_sign is None else {"timeline": timeline(first_sign, measurements)}

@@ -7,9 +7,13 @@ from __future__ import annotations
 
 import functools
 import json
-import typing as t
 from pathlib import Path
 
+from ....module_utils.records.measurements.profiles import ProfileReport
+from ....module_utils.records.measurements.resources import HollowStats, Resources
+from ....module_utils.records.measurements.start import StartCrashRow
+from ....module_utils.records.measurements.tree import Measurements
+from ....module_utils.records.sampling import Removal, SamplerResult
 from ....module_utils.records.shapes import load
 from ....module_utils.records.step import StepRecord
 from ...explain.families import histories
@@ -17,16 +21,15 @@ from ...measure.containers import fleet_stats
 from ...measure.processes import process_figures
 from ...phases import PHASES
 from ...phases.folding import Observations
-from ...results.model import Outcome
+from ...results.model import TestedProgram
 from .. import abort
 from ..begin import builds
 from ..load import faults
 from ..nodes import container_trial, node_starts, start_blame
 from ..run import Run
-from ..state import Result
+from ..state import CollectionResults, Result
 from ..worker_kinds import count_workers
 from . import fold, run_notes
-from .cleanup import retired_containers
 
 # The key under which the result of unlocking the cluster is stored. The space prevents a clash with a step's key.
 RELEASE = "claim release"
@@ -53,37 +56,32 @@ class CollectedMeasurements:
         return [result for host in watched for result in host["samplers"]]
 
     @cached
-    def stopped_samplers(self) -> list[Result]:
-        collected = filter(None, map(self._state.collected.get, self.reporting_hosts))
-        return [result for host in collected for result in host["samplers"]]
+    def _collected(self) -> list[CollectionResults]:
+        return list(filter(None, map(self._state.collected.get, self.reporting_hosts)))
 
     @cached
-    def _samples(self) -> list[Result]:
+    def _samples(self) -> list[SamplerResult]:
         """The results of the stopped samplers, on the generator's clock."""
-        return list(map(self._run.clocks.convert, self.stopped_samplers))
+        results = (result for host in self._collected for result in host["samplers"])
+        return [load(SamplerResult, self._run.clocks.convert(result)) for result in results]
 
     @property
-    def lives(self) -> dict[str, Result]:
+    def lives(self) -> dict[str, histories.Life]:
         return histories.observed_lives(self._samples)
 
     @cached
-    def removals(self) -> list[Result]:
-        collected = filter(None, map(self._state.collected.get, self.reporting_hosts))
-        return [result for host in collected for result in host["removals"]]
-
-    @cached
-    def hollow_stats(self) -> Result:
+    def hollow_stats(self) -> HollowStats:
         """The statistics of the hollow (simulated) workers, from the samplers or else from a file on the generator.
 
         The file is ignored until the samplers have started, because until then it belongs to an earlier run.
         """
-        if sampled_stats := [stats for result in self.stopped_samplers for stats in result.get("hollow") or []]:
+        if sampled_stats := [stats for result in self._samples for stats in result.hollow]:
             return fleet_stats.merge_stats(sampled_stats)
         path = Path(self._run.hollow_dir, "stats.json")
         is_current = (
             self._run.generator_has_fleet and self._run.settings["local"] and self.started_samplers and path.is_file()
         )
-        return json.loads(path.read_text(encoding="utf-8")) if is_current else {}
+        return load(HollowStats, json.loads(path.read_text(encoding="utf-8")) if is_current else {})
 
     @cached
     def step_records(self) -> dict[str, StepRecord]:
@@ -96,14 +94,18 @@ class CollectedMeasurements:
         # A run that keeps its services skips the cleanup, so take its final checks from the unlock call's result.
         release = self._state.release
         cleanup = release if release.get("stopped") else self._state.cleanup
-        records = {"preflight": self._state.preflight, **self.step_records, "cleanup": cleanup}
-        if cause := abort.record(self._run):
-            records[ABORT] = cause
-        if failed_trial := container_trial.record(self._run):
-            records[TRIAL] = failed_trial
-        if busy_start := start_blame.bed_record(self._run):
-            records[START] = busy_start
-        return t.cast("dict[str, StepRecord]", records | ({RELEASE: release} if release is not cleanup else {}))
+        others = {
+            ABORT: abort.record(self._run),
+            TRIAL: container_trial.record(self._run),
+            START: start_blame.bed_record(self._run),
+            RELEASE: {} if release is cleanup else release,
+        }
+        return {
+            "preflight": load(StepRecord, self._state.preflight),
+            **self.step_records,
+            "cleanup": load(StepRecord, cleanup),
+            **{key: load(StepRecord, record) for key, record in others.items() if record},
+        }
 
     @cached
     def by_phase(self) -> dict[str, StepRecord]:
@@ -111,7 +113,7 @@ class CollectedMeasurements:
 
     def of_phase(self, name: str) -> Result:
         """Return the measurements of a phase."""
-        return self.by_phase[name].get("measurements", {})
+        return self.by_phase[name].measurements or {}
 
     @cached
     def span(self) -> list[float | None]:
@@ -124,9 +126,9 @@ class CollectedMeasurements:
         return [first_create, self.of_phase("cleanup").get("first_delete")]
 
     @cached
-    def resources(self) -> Result:
-        results = [result for result in self.started_samplers if "pid" not in result]
-        results += [{**result, "started": True} for result in self._samples]
+    def resources(self) -> Resources:
+        results = [load(SamplerResult, result) for result in self.started_samplers if "pid" not in result]
+        results += [result | SamplerResult(started=True) for result in self._samples]
         uncertainty = max(self._run.clocks.uncertainties.values(), default=0.0)
         return process_figures.merge_sampler_results(
             results, len(self._run.settings["managers"]), self.span, uncertainty=uncertainty
@@ -143,7 +145,7 @@ class CollectedMeasurements:
         """Return the workers that were ready at the start, except hollow fleets and excused unreachable hosts."""
         settings = self._run.settings
         ready = self._state.preflight.get("workers_ready", [])
-        results = (*self.started_samplers, *self.stopped_samplers)
+        results = [*self.started_samplers, *(result for host in self._collected for result in host["samplers"])]
         unreachable_hosts = {result["item"]["host"] for result in results if result.get("unreachable")}
         unreachable_hosts |= {name for name, worker in self._state.missing_workers.items() if worker["unreachable"]}
         unreachable_workers = {name for name in ready if self._run.nodes.hosts.get(name, name) in unreachable_hosts}
@@ -155,22 +157,24 @@ class CollectedMeasurements:
     @cached
     def recorded(self) -> fold.Recorded:
         run, state = self._run, self._state
+        removals = [run.clocks.convert(result) for host in self._collected for result in host["removals"]]
+        cleanup, release = load(StepRecord, state.cleanup), load(StepRecord, state.release)
         observations = Observations(
             resources=self.resources,
             hollow=self.hollow_stats,
-            profiles=state.profiles,
+            profiles=load(ProfileReport, state.profiles),
             samplers=self._samples,
-            removed=list(map(run.clocks.convert, self.removals)),
-            containers=state.cleanup.get("containers") or state.release.get("containers", {}),
-            retired=retired_containers(run),
-            reported=state.cleanup.get("_reported") or state.release.get("_reported", {}),
+            removed=load(list[Removal], removals),
+            containers=cleanup.containers or release.containers,
+            retired=cleanup._retired or release._retired,
+            reported=cleanup._reported or release._reported,
             hosts=run.timed_hosts,
             generator=run.settings["generator"],
             workers=self.container_hosts(),
             has_hollow_workers="hollow" in run.marks,
             has_both_kinds=run.workers.mixed,
             required_workers=self.required_workers(),
-            start_crashes=node_starts.crashes(run),
+            start_crashes=load(list[StartCrashRow], node_starts.crashes(run)),
             lost_hosts=state.lost_hosts,
             fault_target=run.fault["role"] if run.fault else "",
             fixed=run.settings["judged_fixed"],
@@ -182,30 +186,23 @@ class CollectedMeasurements:
         )
         failures = run.failures
         if start := start_blame.measurement(run):  # the errors' advice is for a cluster of the user's
-            failures |= {phase: f"{start['text']}." for phase in start_blame.PHASES if phase in failures}
-        start_up = ({"start": start} if start else {}) | node_starts.measurements(run)
+            failures |= {phase: f"{start.text}." for phase in start_blame.PHASES if phase in failures}
+        start_up: Result = ({"start": start} if start else {}) | node_starts.measurements(run)
         start_up |= container_trial.measurements(run)
-        return fold.Recorded(run.scenario["steps"], self.records, failures, observations, start_up)
+        return fold.Recorded(run.scenario["steps"], self.records, failures, observations, load(Measurements, start_up))
 
     @cached
-    def folded(self) -> Outcome:
-        return self.recorded.measure()
-
-    @property
-    def measurements(self) -> Result:
-        return self.folded["measurements"]
-
-    @cached
-    def program(self) -> Result:
+    def program(self) -> TestedProgram:
         simulated = "simulator" in self._run.marks
         managers = len(self._state.preflight.get("voters", self._run.settings["managers"]))
         unknown = {"simulator": simulated, "path": None, "sha256": None, "version": None}
-        return {
+        program = {
             "name": "simulator" if simulated else self._run.settings["program"],
             **unknown,
             **self._run.tested["program"],
             **builds.coverage(self._run.tested["reports"], managers + self._run.workers.real),
         }
+        return load(TestedProgram, program)
 
     @cached
     def fault_notes(self) -> list[str]:
@@ -222,7 +219,7 @@ class CollectedMeasurements:
             *self._state.preflight.get("findings", []),
             self._run.variables.get("load_lock", {}).get("note"),
             *problems,
-            *self.records.get(RELEASE, {}).get("problems", []),
+            *self.records.get(RELEASE, StepRecord()).problems,
             self._state.profiles.get("msg"),
             *self.fault_notes,
         ]

@@ -14,9 +14,11 @@ from collections.abc import Iterable, Iterator
 from ....module_utils.judge.judging import Objectives
 from ....module_utils.judge.rows import FAILED_START, ObjectiveError, load_rows
 from ....module_utils.records.run_names import seed_of
+from ....module_utils.records.shapes import load
 from ....module_utils.text.units import truncate_list
 from ...display.bugs import BUGS, bug_message
 from ...phases import PHASES
+from ...results.model import Environment
 from .. import abort
 from ..begin.prepare import identity_of
 from ..load import lost_hosts
@@ -64,7 +66,7 @@ def report_logs(run: Run, host: StageHost) -> None:
     _report(run, host)
 
 
-def _judge(run: Run, collected: CollectedMeasurements, environment: dict[str, object]) -> Ruling:
+def _judge(run: Run, collected: CollectedMeasurements, environment: Environment) -> Ruling:
     """Judge the run. If that fails, the ruling says why, so that the measurements are still written."""
     plan, recorded = run.state.plan, collected.recorded
     case = Case(recorded, setup=Setup(environment, run.marks, run.settings["judged_fixed"]))
@@ -72,7 +74,7 @@ def _judge(run: Run, collected: CollectedMeasurements, environment: dict[str, ob
         return judge(case)
     try:
         with run.phase("judge"), _as_stage_error():
-            objectives = run.select_objectives() if plan else _start_objectives(run, recorded.start_up["start"])
+            objectives = run.select_objectives() if plan else _start_objectives(run, recorded.start_up.start)
             ruling = judge(dataclasses.replace(case, objectives=objectives, owed=plan.get("owed", []) if plan else []))
     except StageError as error:
         return judge(dataclasses.replace(case, why_unjudged=str(error)))
@@ -97,9 +99,9 @@ def _start_objectives(run: Run, start: Iterable[str]) -> Objectives:
     return Objectives(load_rows(rows), run.settings["scale"], FAILED_START, run.settings["fail_at"], run.marks)
 
 
-def _environment(run: Run, collected: CollectedMeasurements) -> dict[str, object]:
+def _environment(run: Run, collected: CollectedMeasurements) -> Environment:
     settings, preflight = run.settings, run.state.preflight
-    return {
+    environment = {
         "program": collected.program,
         "hosts": run.tested["hosts"],
         "managers": preflight.get("managers", []),
@@ -111,6 +113,7 @@ def _environment(run: Run, collected: CollectedMeasurements) -> dict[str, object
         "costs": run.costs,
         "clock_factor": settings["clock_factor"],
     }
+    return load(Environment, environment)
 
 
 def _profile_arguments(run: Run) -> dict[str, object]:
@@ -119,6 +122,7 @@ def _profile_arguments(run: Run) -> dict[str, object]:
     # If the run keeps its services, report 0 as removed, which disables the leak check on the profiles.
     created_counts = (phase.services_created(measurements) for phase, measurements in measured)
     removed_services = 0 if run.settings["keep"] else sum(created_counts)
+    churned = outcome.recorded.measure()["measurements"].leaks.churned
     failed_starts = [
         result for watched in state.watched.values() for result in watched["profilers"] if "pid" not in result
     ]
@@ -126,7 +130,7 @@ def _profile_arguments(run: Run) -> dict[str, object]:
         "results": failed_starts
         + [run.clocks.convert(result) for collected in state.collected.values() for result in collected["profilers"]],
         "folder": run.profiles_dir,
-        "services": outcome.measurements.get("leaks", {}).get("churned", removed_services),
+        "services": removed_services if churned is None else churned,
         **{
             name: value
             for phase, measurements in measured
@@ -143,6 +147,7 @@ def _report(run: Run, host: StageHost) -> None:
     outcome, judgement = _judge(run, collected, environment)
     state, settings, preflight = run.state, run.settings, run.state.preflight
     checked, earlier_write = state.checked, state.written
+    seed = outcome["measurements"].latency.seed
     file_notes = earlier_write["file_notes"] if earlier_write else []
     arguments = {
         "results_dir": settings["results_dir"],
@@ -161,7 +166,7 @@ def _report(run: Run, host: StageHost) -> None:
             "started": state.started,
             "finished": datetime.datetime.now(datetime.UTC).isoformat(),
             "fail_at": settings["fail_at"],
-            "seed": outcome["measurements"].get("latency", {}).get("seed", seed_of(run.id, settings["seed"])),
+            "seed": seed_of(run.id, settings["seed"]) if seed is None else seed,
             "fixed": settings["judged_fixed"],
             "keep": settings["keep"],
             "profiling": settings["profile"],

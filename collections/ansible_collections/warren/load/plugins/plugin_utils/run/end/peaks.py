@@ -9,16 +9,10 @@ from collections.abc import Sequence
 
 from ....module_utils.records.figures import Figure
 from ....module_utils.records.measurement import read, rows_at, tree_at
-from ....module_utils.records.measurements.processes import (
-    PeakPhase,
-    ProcessRow,
-)
-from ....module_utils.records.measurements.resources import (
-    Resources,
-)
+from ....module_utils.records.measurements.processes import PeakPhase, ProcessRow
+from ....module_utils.records.measurements.resources import Resources
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.record import ABSENT, NULL
-from ....module_utils.records.shapes import load
 from ...measure.processes.process_figures import largest
 from ...measure.processes.raft_times import seconds_syncing
 from ...phases import PHASES
@@ -31,7 +25,6 @@ BEGINS = {name: phase.begins for name, phase in PHASES.items() if phase.begins} 
 
 def annotate_peaks(resources: Resources, measurements: Measurements) -> Resources:
     """Return a copy of ``resources`` in which each peak is annotated with the phase during which it occurred."""
-    resources = load(Resources, resources)
     peaks: dict[str, PeakPhase] = {}
 
     def highest(kind: str, peak: Figure, rows: Sequence[ProcessRow]) -> Figure:

@@ -5,84 +5,77 @@
 
 from __future__ import annotations
 
-import typing as t
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 
-from ....module_utils.records.measurement import require, rows_at, text_at, tree_at, value_at
-from ....module_utils.records.measurements.faults import NodeChange
+from ....module_utils.records.measurement import value_at
+from ....module_utils.records.measurements.faults import Fault, NodeChange
 from ....module_utils.records.measurements.tree import Measurements
 from ...measure.faults import fault_episodes
 from ...phases import PHASES
 from ...results.model import Timeline, TimelineInterval
 
-Row = Mapping[str, object]
 CLEANUP = {"cleanup": ("first_delete", "last_gone")}
 
 
-def timeline(zero: float, faults: Sequence[Row], measured: Row) -> Timeline:
+def timeline(zero: float, measured: Measurements) -> Timeline:
     """Build the timeline of a run's faults, phases and outages. Events that were not measured are omitted.
 
-    ``zero`` is the Unix time at which the run started. The times in ``faults`` must be on the generator's clock.
+    ``zero`` is the Unix time at which the run started.
     """
+    faults = measured.faults.faults
+    intervals = [_fault_interval(zero, fault) for fault in faults]
     bounds = {name: phase.on_timeline for name, phase in PHASES.items() if phase.on_timeline} | CLEANUP
-    intervals = [_interval(zero, "fault", text_at(fault, "kind"), text_at(fault, "target"), fault) for fault in faults]
-    for phase, (start, end) in bounds.items():
-        of_phase = tree_at(measured, phase)
-        if of_phase.get(start) is not None:
-            row = {"start": of_phase[start], "end": of_phase.get(end)}
-            intervals.append(_interval(zero, "phase", phase, None, row))
-    for episode in fault_episodes.each(t.cast("Measurements", measured)):
-        intervals += _effect_intervals(zero, rows_at(episode, "faults.faults") or faults, episode)
+    for phase, keys in bounds.items():
+        start, end = (value_at(measured, f"{phase}.{key}") for key in keys)
+        if start is not None:
+            intervals.append(_interval(zero, "phase", phase, None, start, end))
+    for episode in fault_episodes.each(measured):
+        intervals += _effect_intervals(zero, episode.faults.faults or faults, episode)
     return {
         "zero": round(zero, 4),
         "intervals": sorted(intervals, key=lambda interval: (interval["start"], interval["kind"])),
     }
 
 
-def _effect_intervals(run_start: float, faults: Sequence[Row], measured: Measurements) -> list[TimelineInterval]:
-    """Return the outages, leaders and lost nodes that the steps of one fault saw."""
-    intervals = []
-    if (polls := measured.probe).writes:
-        intervals += [_interval(run_start, "outage", "writes", None, outage) for outage in polls.writes.outages]
-        intervals += [
-            _interval(run_start, "outage", "reads", manager.name, outage)
-            for manager in polls.managers
-            for outage in manager.outages
-        ]
-        intervals += [_interval(run_start, "leader", "acknowledges writes", term.leader, term) for term in polls.terms]
-    if recovery := measured.recovery:
-        intervals += [_interval(run_start, "node", "down", name, row) for name, row in _down_periods(recovery.changes)]
-        if faults and recovery.touched:
-            row = {"start": min(require(fault, "start") for fault in faults), "end": recovery.restored_at}
-            intervals.append(_interval(run_start, "replicas", "not all run", None, row))
-    return intervals
+def _fault_interval(zero: float, fault: Fault) -> TimelineInterval:
+    interval = _interval(zero, "fault", fault.kind, fault.target, fault.start, fault.end)
+    if "uncertainty" in fault:
+        interval["uncertainty"] = fault.uncertainty
+    return interval
 
 
-def _down_periods(changes: Sequence[NodeChange]) -> Iterator[tuple[str, Row]]:
-    """Yield (node name, period) for each time a node was down, in order of recovery.
+def _effect_intervals(zero: float, faults: Sequence[Fault], measured: Measurements) -> Iterator[TimelineInterval]:
+    """Yield the outages, leaders and lost nodes that the steps of one fault saw."""
+    polls, recovery = measured.probe, measured.recovery
+    if polls.writes:
+        for outage in polls.writes.outages:
+            yield _interval(zero, "outage", "writes", None, outage.start, outage.end)
+        for manager in polls.managers:
+            for outage in manager.outages:
+                yield _interval(zero, "outage", "reads", manager.name, outage.start, outage.end)
+        for term in polls.terms:
+            yield _interval(zero, "leader", "acknowledges writes", term.leader, term.start, term.end)
+    for node, start, end in _down_periods(recovery.changes):
+        yield _interval(zero, "node", "down", node, start, end)
+    if faults and recovery.touched:
+        first_start = min(fault.start for fault in faults)
+        yield _interval(zero, "replicas", "not all run", None, first_start, recovery.restored_at)
 
-    A period's ``end`` is None if the node never recovered.
-    """
+
+def _down_periods(changes: Sequence[NodeChange]) -> Iterator[tuple[str, float, float | None]]:
+    """Yield (node, start, end) for each time a node was down, in order of recovery. The end is None if none came."""
     down_since: dict[str, float] = {}
     for change in changes:
-        name = str(change.node)
         if change.status == "down":
-            down_since.setdefault(name, change.time)
-        elif name in down_since:
-            yield name, {"start": down_since.pop(name), "end": change.time}
-    for name, start in down_since.items():
-        yield name, {"start": start, "end": None}
+            down_since.setdefault(change.node, change.time)
+        elif change.node in down_since:
+            yield change.node, down_since.pop(change.node), change.time
+    for node, start in down_since.items():
+        yield node, start, None
 
 
-def _interval(run_start: float, kind: str, label: str, target: str | None, row: Row) -> TimelineInterval:
-    start, end = require(row, "start"), value_at(row, "end")
-    interval: TimelineInterval = {
-        "kind": kind,
-        "what": label,
-        "target": target,
-        "start": round(start - run_start, 4),
-        "end": None if end is None else round(end - run_start, 4),
-    }
-    if "uncertainty" in row:
-        interval["uncertainty"] = value_at(row, "uncertainty")
-    return interval
+def _interval(
+    zero: float, kind: str, what: str, target: str | None, start: float, end: float | None
+) -> TimelineInterval:
+    until = None if end is None else round(end - zero, 4)
+    return {"kind": kind, "what": what, "target": target, "start": round(start - zero, 4), "end": until}

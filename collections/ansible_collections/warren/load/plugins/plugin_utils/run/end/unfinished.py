@@ -135,7 +135,7 @@ def options(folder: Path) -> ReportOptions:
     events = list(read(folder / JOURNAL))
     records, start_indexes = _replay(events)
     fault_over = _read_and_delete(folder / "samples" / FAULT_OVER)
-    ended_keys = {key for key, result in records.items() if not result.get("stopped")}
+    ended_keys = {key for key, result in records.items() if not result.stopped}
     if fault_over:  # the marker is that of a fault beside the first create, which precedes all other faults
         ended_keys.update([step["key"] for step in steps if phase_of(step).injects_fault][:1])
     step = _interrupted_step(steps, start_indexes, ended_keys)
@@ -146,7 +146,7 @@ def options(folder: Path) -> ReportOptions:
                 other["phase"] == unfinished["phase"] and other["key"] in records for other in steps
             )
         if salvaged := phase.salvage(InterruptedStep(key, events[start_indexes[key] :], folder / "samples")):
-            records[key] = {"measurements": salvaged}
+            records[key] = StepRecord(measurements=salvaged)
     status = _read_and_delete(folder / "samples" / STATUS_FILE)
     activity_times = [value_at(status, "updated"), *(value_at(event, "t") for event in events)]
     last_activity_at = max(filter(None, activity_times), default=None)
@@ -187,7 +187,7 @@ def _replay(events: t.Sequence[Document]) -> tuple[dict[str, StepRecord], dict[s
             start_indexes[str(event["step"])] = index
             records.pop(str(event["step"]), None)  # a resumed run repeats the step in which it was killed
         elif event.get("event") == ENDED and isinstance(event.get("result"), dict):
-            records[str(event["step"])] = t.cast("StepRecord", event["result"])
+            records[str(event["step"])] = shapes.load(StepRecord, event["result"])
     return records, start_indexes
 
 

@@ -14,18 +14,19 @@ from ....module_utils.judge.conclusion import conclude_with_reason
 from ....module_utils.judge.judging import Objectives
 from ....module_utils.judge.model import Judgement
 from ....module_utils.judge.per_step import unused_id
+from ....module_utils.records.measurements.tree import Measurements
 from ...explain.families.owed import enforce
 from ...measure import defects, log_errors
 from ...measure.containers.failed_starts import leading_objective
 from ...measure.processes import cpu_shortage
-from ...results.model import Measurements, Outcome, Owed, PhaseRow, Results, RunJudgement
+from ...results.model import Environment, Outcome, Owed, PhaseRow, Results, RunJudgement
 from .fold import Recorded
 
 
 class Setup(t.NamedTuple):
     """What a run ran on. It decides which of Warren's known defects the run can show, and which of them fail it."""
 
-    environment: dict[str, object]
+    environment: Environment
     marks: Sequence[str]
     fixed: Sequence[str]
 
@@ -76,7 +77,7 @@ def judge(case: Case) -> Ruling:
 
 def judge_again(document: Results, excused_misses: Collection[str], excused_phases: Collection[str]) -> RunJudgement:
     """Return the judgement on a stored run without some of its misses and failed phases."""
-    measurements, audit, phases = document["measurements"], document.get("audit", {}), document["run"]["phases"]
+    measurements, audit, phases = document["measurements"], document["audit"], document["run"]["phases"]
     stored = Outcome(measurements=measurements, audit=audit, phases=phases, problems=[])
     objectives = document["judgement"]["objectives"]
     return judge(Case(stored, objectives, excused_misses=excused_misses, excused_phases=excused_phases)).judgement
@@ -84,15 +85,15 @@ def judge_again(document: Results, excused_misses: Collection[str], excused_phas
 
 def _with_known_defects(outcome: Outcome, setup: Setup) -> Outcome:
     """Add what the run saw of each known defect, and which logged errors those explain."""
-    measurements = dict(outcome["measurements"])
-    measurements["defects"] = defects.observe(measurements, setup.environment, setup.marks)
+    measurements = Measurements() | outcome["measurements"]
+    measurements.defects = defects.observe(measurements, setup.environment, setup.marks)
     if resources := log_errors.attributed(measurements, setup.fixed):
-        measurements["resources"] = resources
+        measurements.resources = resources
     return {**outcome, "measurements": measurements}
 
 
 def _defects_listed_as_fixed(measurements: Measurements, setup: Setup, others: Sequence[Judgement]) -> list[Judgement]:
-    rows = defects.judge(measurements["defects"], setup.fixed)
+    rows = defects.judge(measurements.defects, setup.fixed)
     used_ids = {row["id"] for row in others}
     for row in rows:
         row["id"] = unused_id(row["id"], used_ids)
@@ -109,10 +110,10 @@ def _unexplained_phases(outcome: Outcome, judgements: Sequence[Judgement]) -> li
     def is_error(phase: PhaseRow) -> bool:
         if "spoiled_by" in phase:  # a step must not be left out for a miss that the run does not have
             return phase["spoiled_by"] not in missed
-        was_starved = phase.get("name") in starved_phases and causes.phase_family(phase) in invalid_families
-        return phase.get("status") == "failed" and not was_starved
+        was_starved = phase["name"] in starved_phases and causes.phase_family(phase) in invalid_families
+        return phase["status"] == "failed" and not was_starved
 
-    return [str(phase.get("name")) for phase in outcome["phases"] if is_error(phase)]
+    return [phase["name"] for phase in outcome["phases"] if is_error(phase)]
 
 
 def _deciding(judgements: Sequence[Judgement]) -> list[Judgement]:

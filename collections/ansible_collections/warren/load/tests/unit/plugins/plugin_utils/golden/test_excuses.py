@@ -15,12 +15,12 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.judge.rows import load_rows
-from ansible_collections.warren.load.plugins.plugin_utils.phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
 from ansible_collections.warren.load.plugins.plugin_utils.results.plain_data import encode
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.fold import fold
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
+from ansible_collections.warren.load.tests.support.observations import observations_of
 from ansible_collections.warren.load.tests.support.panics import CRASH
 from ansible_collections.warren.load.tests.support.process_measures import merge_sampler_results
 
@@ -52,7 +52,7 @@ class Cluster:
 
     def stored(self):
         samplers = list(self.samplers.values())
-        seen = Observations(
+        seen = observations_of(
             resources=merge_sampler_results(samplers),
             generator="host-of-generator",
             required_workers=["worker-1", "worker-2"],

@@ -12,10 +12,10 @@ from ansible_collections.warren.load.plugins.module_utils.judge.judging import j
 from ansible_collections.warren.load.plugins.module_utils.judge.rows import load_rows
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 from ansible_collections.warren.load.plugins.plugin_utils.measure.rounds import merge_rounds
-from ansible_collections.warren.load.plugins.plugin_utils.phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils.plan.expansion import built_in_steps
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.fold import fold
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
+from ansible_collections.warren.load.tests.support.observations import observations_of
 
 
 def created(first_sent: float, **more: Any) -> dict[str, Any]:
@@ -153,7 +153,7 @@ def test_a_round_that_was_not_seen_whole_is_not_hidden_by_a_slower_one():
 def test_a_peak_names_the_phase_of_its_round():
     creates = merge_rounds([result(created(moment)) for moment in (1000.0, 1100.0, 1200.0)])
     resources = {"manager_rss_max": {"at": 1105.0, "coverage": "1 of 1 manager"}}
-    outcome = fold(built_in_steps("load"), {"create": creates}, {}, Observations(resources=resources))
+    outcome = fold(built_in_steps("load"), {"create": creates}, {}, observations_of(resources=resources))
     found = outcome["measurements"]["resources"]
     assert found["peaks"]["manager"] == {"phase": "await", "after": 3.0}
 

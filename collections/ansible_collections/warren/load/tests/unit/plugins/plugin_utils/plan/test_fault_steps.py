@@ -12,12 +12,12 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.judge import judging, rows
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.findings import find
-from ansible_collections.warren.load.plugins.plugin_utils.phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils.plan import fault_steps, scenario_files
 from ansible_collections.warren.load.plugins.plugin_utils.plan.scenario_files import ScenarioError
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.fold import fold
 from ansible_collections.warren.load.plugins.plugin_utils.run.load import steps as step_stages
 from ansible_collections.warren.load.plugins.plugin_utils.run.load.watch import steady_load_start
+from ansible_collections.warren.load.tests.support.observations import observations_of
 
 STEADY = "steps:\n- phase: create\n- phase: await\n- phase: hold\n"
 WORKER = "fault_target: worker, fault: pause"
@@ -99,7 +99,7 @@ def test_each_fault_gets_its_own_verdict_and_findings(run):
         }
         records[f"faults{suffix}"] = {"measurements": {"rows": [row], "role": "worker"}}
         records[f"recovery{suffix}"] = {"measurements": recovery}
-    measured = fold(state.schedule.steps, records, {}, Observations(fault_target="worker"))["measurements"]
+    measured = fold(state.schedule.steps, records, {}, observations_of(fault_target="worker"))["measurements"]
     wanted = [row for row in rows.load_rows(state.objectives) if row.id in ("worker-detection", "workers-back")]
     judged = judging.judge(
         measured, {}, wanted, scale="small", scenario="soak", steps=state.schedule.separately_judged_steps

@@ -20,11 +20,11 @@ from ansible_collections.warren.load.plugins.module_utils.judge.judging import j
 from ansible_collections.warren.load.plugins.module_utils.records.run_names import new_canary_name, new_run_id
 from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.rpcs import rpc_totals
 from ansible_collections.warren.load.plugins.plugin_utils.measure.defects import observe, signs
-from ansible_collections.warren.load.plugins.plugin_utils.phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils.plan.expansion import built_in_steps
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.fold import fold
 from ansible_collections.warren.load.tests.confusion.worlds import rows
 from ansible_collections.warren.load.tests.support import replicated_warren
+from ansible_collections.warren.load.tests.support.observations import observations_of
 from ansible_collections.warren.load.tests.support.process_measures import mark_cpu_shortages
 from ansible_collections.warren.load.tests.support.replicated_warren import Managers, status
 from ansible_collections.warren.load.tests.support.virtual_clock import VirtualClock
@@ -245,7 +245,7 @@ def test_the_verdict_on_a_timeout(clean_up, seconds, wait, seen, verdict):
     found, _problems = clean_up(TimingOut("UpdateService", ENQUEUE, seconds), _read_back=12)
     waits = " ".join(f"{began + second}:{1000 * wait * second}" for second in range(60))
     resources = {"managers": [{"name": "m1", "host": "m1", "cpu_wait": waits}]}
-    measurements = fold([], {"cleanup": {"rpcs": found["rpcs"]}}, {}, Observations(**seen))["measurements"]
+    measurements = fold([], {"cleanup": {"rpcs": found["rpcs"]}}, {}, observations_of(**seen))["measurements"]
     judged = judge(mark_cpu_shortages(measurements, resources, {}), {}, rows(), scale="small")["judgements"]
     assert next(row["verdict"] for row in judged if row["id"] == "calls-refused") == verdict
 

@@ -11,15 +11,15 @@ from ansible_collections.warren.load.plugins.module_utils.api.call_times import 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import ErrorText, facts_of, from_message
 from ansible_collections.warren.load.plugins.module_utils.generator.timing.calling import describe
 from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.replies import reply_totals
-from ansible_collections.warren.load.plugins.plugin_utils.phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.fold import fold
+from ansible_collections.warren.load.tests.support.observations import observations_of
 
 
 def refused(text, **seen):
     times = CallTimes()
     error = from_message(text) or TimeoutError()
     times.add_many("Heartbeat", [1.0], {ErrorText("any wording", facts_of(describe(error))): 5}, judged=False)
-    found = fold([], {}, {}, Observations(hollow={"rpcs": times.counts()}, **seen))
+    found = fold([], {}, {}, observations_of(hollow={"rpcs": times.counts()}, **seen))
     return found["measurements"]["rpcs"]["refused"]["value"]
 
 
@@ -59,12 +59,12 @@ def test_unavailable_is_excused_by_a_fault_or_a_possible_proxy(seen):
 
 def test_counts_of_an_earlier_release_are_judged_by_their_messages():
     stored = {"Heartbeat": {"failed": {"Heartbeat: oops (INTERNAL)": 2, "Heartbeat: Socket closed (UNAVAILABLE)": 1}}}
-    assert fold([], {}, {}, Observations(hollow={"rpcs": stored}))["measurements"]["rpcs"]["refused"]["value"] == 2
+    assert fold([], {}, {}, observations_of(hollow={"rpcs": stored}))["measurements"]["rpcs"]["refused"]["value"] == 2
 
 
 def test_a_method_that_was_never_called_has_no_row():
     counts = {"Heartbeat": {"failed": {"oops (INTERNAL)": 1}}, "ListServices": {}}
-    rows = fold([], {}, {}, Observations(hollow={"rpcs": counts}))["measurements"]["rpcs"]["rows"]
+    rows = fold([], {}, {}, observations_of(hollow={"rpcs": counts}))["measurements"]["rpcs"]["rows"]
     assert [row["method"] for row in rows] == ["Heartbeat"]
 
 

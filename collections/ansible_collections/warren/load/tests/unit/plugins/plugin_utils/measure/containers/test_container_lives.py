@@ -14,9 +14,9 @@ from ansible_collections.warren.load.plugins.module_utils.records.shapes import 
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.findings import find
 from ansible_collections.warren.load.plugins.plugin_utils.measure.clocks import Clocks
 from ansible_collections.warren.load.plugins.plugin_utils.measure.containers import container_lives
-from ansible_collections.warren.load.plugins.plugin_utils.phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils.run.end import fold
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
+from ansible_collections.warren.load.tests.support.observations import observations_of
 
 SHIPPED = load_rows(built_in_objectives())
 AWAITED = {"await": {"expected": 3, "running": 3, "last_running": 20.0}}
@@ -44,7 +44,7 @@ def run(*ids, running=(), deleted=100.0, records=(), counts=((20.0, 3),)):
 def containers_of(seen, recorded, measurements, removed=(), hollow=False, clocks=(), workers=()):
     """Return the measurements of the containers, as the fold derives them from these observations."""
     last_running = recorded and recorded["records"]["ran"] | dict.fromkeys(recorded["running"], recorded["time"])
-    observations = Observations(
+    observations = observations_of(
         samplers=list(map(Clocks(clocks, "").convert, seen)),
         containers=recorded,
         reported={"containers": {name: ("", at, None) for name, at in last_running.items()}, "silences": {}},

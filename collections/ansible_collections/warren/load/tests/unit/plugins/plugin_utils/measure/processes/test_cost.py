@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import co
 from ansible_collections.warren.load.plugins.plugin_utils.report.sections import sections
 from ansible_collections.warren.load.plugins.plugin_utils.run.end import fold
 from ansible_collections.warren.load.tests.support.clocks import converted_rows
+from ansible_collections.warren.load.tests.support.observations import observations_of
 from ansible_collections.warren.load.tests.support.process_measures import cost_per_call
 
 START = 1_800_000_000.0
@@ -146,7 +147,7 @@ def folded(phase: str, listed: int = 1) -> dict:
         "preflight": {"managers": [{}] * listed},
         phase: {"measurements": {"planned": CALLS} if phase == "throughput" else CALLS},
     }
-    seen = fold.Observations(resources={"managers": [manager(DONE)]}, generator="node", managers=1)
+    seen = observations_of(resources={"managers": [manager(DONE)]}, generator="node", managers=1)
     return fold.fold(steps, records, {}, seen)["measurements"]
 
 

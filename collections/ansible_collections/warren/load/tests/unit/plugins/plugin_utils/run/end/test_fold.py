@@ -9,16 +9,16 @@ from typing import Any
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
-from ansible_collections.warren.load.plugins.plugin_utils.phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils.plan.expansion import built_in_steps
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.fold import fold
+from ansible_collections.warren.load.tests.support.observations import observations_of
 
 CREATED = {"measurements": {"created": 50, "duration": 1.5}, "audit": {}, "stopped": None, "problems": []}
 NOTHING: dict[str, dict[str, Any]] = {name: {} for name in ("create", "await", "latency", "throughput", "cleanup")}
 
 
 def outcome(records, scenario="load", broken=None, **observed):
-    return fold(built_in_steps(scenario), records, broken or {}, Observations(**observed))
+    return fold(built_in_steps(scenario), records, broken or {}, observations_of(**observed))
 
 
 def statuses(found: dict[str, Any]) -> dict[str, str]:
@@ -108,7 +108,7 @@ def test_what_other_programs_took_from_a_manager_is_in_the_audit() -> None:
 
 def folded(run, records, **observed):
     steps = run("steps: [{phase: create}, {phase: await}]").schedule.steps
-    return fold(steps, records, {}, Observations(**observed))["measurements"]
+    return fold(steps, records, {}, observations_of(**observed))["measurements"]
 
 
 @pytest.mark.parametrize(

@@ -8,8 +8,8 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.measure.defects import observe
-from ansible_collections.warren.load.plugins.plugin_utils.phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.fold import fold
+from ansible_collections.warren.load.tests.support.observations import observations_of
 
 REMOVAL = 200.0
 BY_WARREN, BY_THE_RUN = REMOVAL - 5, REMOVAL + 0.5
@@ -24,7 +24,7 @@ def measure(end, *, retired=None, failing=False):
     # A shim can outlive its process, so the removal may also find a container that Warren has stopped.
     removal = {"running": 2, "stopped": 0, "left": 0, "_running_at": {"c": REMOVAL, "probe": REMOVAL}}
     records = {"ran": {}, "came": {}, "ended": {}}
-    seen = Observations(
+    seen = observations_of(
         samplers=[{"item": {"host": "w1"}, "containerd": watch}],
         removed=[{"item": {"host": "w1"}, **removal}],
         containers={"time": 149.0, "running": [], "services": services, "records": records},

@@ -6,11 +6,11 @@
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.findings import find
-from ansible_collections.warren.load.plugins.plugin_utils.phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils.plan.scenario_files import ScenarioError
 from ansible_collections.warren.load.plugins.plugin_utils.qualify.parts import KINDS
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import run_problems
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.fold import fold
+from ansible_collections.warren.load.tests.support.observations import observations_of
 from ansible_collections.warren.load.tests.support.runs import Tasks, make_run
 
 HARM = {"service": "wl-0002", "written": False, "gone": False, "fields": [], "stopped": 0, "added": 0}
@@ -76,7 +76,10 @@ def findings_of_kills(tmp_path, step, exit_code):
     steps = make_run(tmp_path, scenario("kill_containers")).scenario["steps"]
     watch = {"lives": [("c", 1.0, 2.0, exit_code, False)], "until": None, "silent": []}
     folded = fold(
-        steps, {"kill_containers": {"measurements": KILLS | step}}, {}, Observations(samplers=[{"containerd": watch}])
+        steps,
+        {"kill_containers": {"measurements": KILLS | step}},
+        {},
+        observations_of(samplers=[{"containerd": watch}]),
     )
     return {finding.id: finding for finding in find(folded)}
 

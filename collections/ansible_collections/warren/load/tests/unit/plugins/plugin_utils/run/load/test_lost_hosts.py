@@ -52,7 +52,7 @@ def lose(tasks, name, answer, result=None, placed_on=("worker-1", "wl-hollow-1")
     state.collected[name] = {"removals": [], "samplers": [result | {"item": item}], "profilers": []}
     tasks.host.answers["cluster_info"] = answer
     lost_hosts.find(tasks.run(), tasks.host)
-    return CollectedMeasurements(tasks.run()).folded["audit"].get("test_bed", {})
+    return CollectedMeasurements(tasks.run()).recorded.measure()["audit"].get("test_bed", {})
 
 
 @pytest.mark.parametrize(
