@@ -11,6 +11,8 @@ from collections import Counter
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import ABSENT, DEFECTS, NOT_TESTED, SEEN
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.plugin_utils.measure.defects import observe
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit, known_defects
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.assembly import assemble
@@ -20,7 +22,7 @@ FAULT = {"faults": {"count": 1}}
 
 
 def state(defect, measurements, marks=(), **environment):
-    return observe(measurements, {"workers_ready": 2, **environment}, marks)[defect]["state"]
+    return observe(load(Measurements, measurements), {"workers_ready": 2, **environment}, marks)[defect]["state"]
 
 
 def placed(nodes, spread, containers=150):
@@ -72,7 +74,9 @@ def manager_fault(kind, held, down, ready_end, detected=30.0, leader=None, *, re
 
 
 def test_without_measurements_nothing_is_tested():
-    assert {name: row["state"] for name, row in observe({}, {}, ()).items()} == dict.fromkeys(DEFECTS, NOT_TESTED)
+    assert {name: row["state"] for name, row in observe(Measurements(), {}, ()).items()} == dict.fromkeys(
+        DEFECTS, NOT_TESTED
+    )
 
 
 @pytest.mark.parametrize(
@@ -308,7 +312,7 @@ def test_an_absent_defect_does_not_pass_a_run_that_was_not_judged(small, objecti
 
 
 def test_a_rare_defect_that_had_its_chance_is_a_trial_for_comparisons():
-    assert observe({"retired": {"observed": 9}}, {}, ())["revived-records"]["of"] == 9
+    assert observe(load(Measurements, {"retired": {"observed": 9}}), {}, ())["revived-records"]["of"] == 9
 
 
 def test_the_setting_that_keeps_a_defect_out_keeps_what_is_listed(small):

@@ -20,9 +20,12 @@ from ansible_collections.warren.load.plugins.module_utils.generator.phases.await
 from ansible_collections.warren.load.plugins.module_utils.generator.polling.record_watch import Changes
 from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 from ansible_collections.warren.load.plugins.module_utils.records import journal
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families import histories
 from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.replay import Replay
 from ansible_collections.warren.load.plugins.plugin_utils.report.history_text import MAX_BRIEF, story
+from ansible_collections.warren.load.plugins.plugin_utils.results.history_entries import ExampleHistory
 from ansible_collections.warren.load.tests.support.journals import events_of
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.generator.checks import test_side_effects as steps
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.generator.checks.test_side_effects import (
@@ -41,7 +44,13 @@ def history_of(objective, folder, measurements, step=""):
     for kind, moment in ((ev.Begins, events[0]["t"]), (ev.Ended, events[-1]["t"])):
         events += events_of([{"event": kind.TAG, "t": moment, "phase": "await"}])
     replay = Replay(events)
-    return story(histories.build([miss], measurements, replay, {})[objective])
+    return story(histories.build([miss], load(Measurements, measurements), replay, {})[objective])
+
+
+def story_of(entries):
+    return story(
+        load(ExampleHistory, {"subject": "a", "kind": "service", "entries": entries, "omitted": 0, "said": []})
+    )
 
 
 def texts(lines):
@@ -95,7 +104,7 @@ def test_the_brief_history_keeps_every_write_and_leaves_out_routine_events():
         return {"at": at, "kind": "runtime", "earlier": at < 25, **facts}
 
     entries = [write(at, f"v{at}") if at % 10 == 0 else start(at) for at in range(40)]
-    lines = texts(story({"subject": "a", "kind": "service", "entries": entries, "omitted": 0, "said": []}).brief)
+    lines = texts(story_of(entries).brief)
     assert [line for line in lines if line.startswith("we sent")] == [
         f"we sent UpdateServiceImage (image v{at}): acknowledged" for at in (0, 10, 20, 30)
     ]
@@ -154,7 +163,7 @@ def test_an_objective_without_an_example_has_no_history(run_steps, tmp_path):
     run_steps(Warren())
     replay = Replay(list(journal.read(tmp_path / "journal.jsonl")))
     misses = [{"id": name, "objective": name} for name in ("manager-memory", "wrong-replies", "containers-stable")]
-    assert histories.build(misses, {}, replay, {}) == {}
+    assert histories.build(misses, Measurements(), replay, {}) == {}
 
 
 @pytest.mark.parametrize(
@@ -203,5 +212,4 @@ def test_a_count_sums_up_many_ready_nodes_and_names_the_others():
     records = [{"node": f"worker-{number}", "status": "ready", "actual": "running", "count": 1} for number in range(24)]
     records.append({"node": "worker-x", "status": "down", "actual": "running", "count": 1})
     count = {"at": 1.0, "earlier": False, "kind": "count", "wanted": 99, "records": records, "ready": 99, "nodes": 100}
-    history = {"subject": "web", "kind": "service", "entries": [count], "omitted": 0, "said": []}
-    assert "lists 24 running on 24 nodes, and 1 running on worker-x, which is down (" in story(history).whole[0][1]
+    assert "lists 24 running on 24 nodes, and 1 running on worker-x, which is down (" in story_of([count]).whole[0][1]

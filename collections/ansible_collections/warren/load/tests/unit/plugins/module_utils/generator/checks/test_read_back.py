@@ -17,7 +17,10 @@ from ansible_collections.warren.load.plugins.module_utils.generator.engine impor
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import cleanup
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
 from ansible_collections.warren.load.plugins.module_utils.records.run_names import new_canary_name, new_run_id
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
+from ansible_collections.warren.load.plugins.module_utils.records.step import StepRecord
 from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.rpcs import rpc_totals
 from ansible_collections.warren.load.plugins.plugin_utils.measure.defects import observe, signs
 from ansible_collections.warren.load.plugins.plugin_utils.plan.expansion import built_in_steps
@@ -55,8 +58,9 @@ def clean_up(tmp_path, monkeypatch):
                 found = await cleanup.run(cluster, cleanup.Options(RUN_ID, **{"_read_back": 200} | options), reporter)
             assert not calls.counts().get("CreateService", {}).get("answered")
             found["rpcs"] = calls.counts()
-            found["refused"] = rpc_totals([found], {})["refused"]["value"]
-            found["defect"] = observe({"defect_signs": signs([{"measurements": found}])}, {}, [])["lost-updates"]
+            record = load(StepRecord, {"measurements": found, "rpcs": found["rpcs"]})
+            found["refused"] = rpc_totals([record], {})["refused"]["value"]
+            found["defect"] = observe(Measurements(defect_signs=signs([record])), {}, [])["lost-updates"]
             return found, reporter.problems
 
         return loop.run(main)

@@ -16,6 +16,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dia
 from ansible_collections.warren.load.plugins.module_utils.api.errors import DeadlineExceeded, NotFound, NotLeader
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, message
 from ansible_collections.warren.load.plugins.module_utils.generator.checks import read_checks
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
+from ansible_collections.warren.load.plugins.module_utils.records.step import StepRecord
 from ansible_collections.warren.load.plugins.plugin_utils.measure.calls import rpcs
 
 RUNNING = {"desired_state": "running", "actual_state": "running", "runtime_container_id": "r1"}
@@ -139,7 +141,8 @@ def refused(fails, error=DeadlineExceeded):
     leader.call = call
     with call_times.recording() as calls:
         leader.check()
-    return {row["method"] for row in rpcs.rpc_totals([{"rpcs": calls.counts()}], {})["rows"] if row["refused"]}
+    record = load(StepRecord, {"rpcs": calls.counts()})
+    return {row["method"] for row in rpcs.rpc_totals([record], {})["rows"] if row["refused"]}
 
 
 @pytest.mark.parametrize("calls", [2, 3, 100])
