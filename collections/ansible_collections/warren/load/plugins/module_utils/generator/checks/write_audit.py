@@ -42,9 +42,13 @@ class WriteAudit:
     undeleted: list[str] = dataclasses.field(default_factory=list)
 
     @property
+    def broken(self) -> int:
+        return sum(map(len, (self.lost, self.doubled, self.resurrected, self.unasked, self.undeleted)))
+
+    @property
     def kept(self) -> bool:
         """Whether the check passed."""
-        return not (self.lost or self.doubled or self.resurrected or self.unasked or self.undeleted)
+        return not self.broken
 
 
 def compare(services: Collection[WrittenService], listed: Iterable[tuple[str, str]], retry_delay: float) -> WriteAudit:
@@ -109,7 +113,7 @@ def of_canaries(canaries: Collection[WrittenService], outcome: WriteAudit | None
         undeleted=measured.undeleted,
         doubled=measured.doubled,
         resurrected=measured.resurrected,
-        broken=measured.broken,
+        broken=outcome.broken,
         examples=measured.examples,
     )
 
@@ -136,7 +140,7 @@ def measurements(found: WriteAudit) -> AuditWritesResult:
         resurrected=len(found.resurrected),
         unasked=len(found.unasked),
         resent_doubled=len(found.resent_doubled),
-        broken=sum(len(names) for names in defects.values()),
+        broken=found.broken,
         examples={name: names[:SHOWN] for name, names in names_by_kind.items() if names},
     )
 

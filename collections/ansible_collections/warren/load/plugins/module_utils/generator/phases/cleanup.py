@@ -170,7 +170,7 @@ async def _clean_up(cluster: Cluster, cleanup: Cleanup, options: Options, report
             await _remove(cleanup, options, reporter)
     if options.tell_containers:
         # Reread the journal to include containers that appeared during the cleanup, and the deletion times.
-        reporter.returned["containers"]["services"] = service_histories(journal.read(reporter.journal.path))
+        reporter.returned.containers.services = service_histories(journal.read(reporter.journal.path))
     read_back_part = await _read_back(cluster, cleanup, options, reporter)
     if not (options.check_mode or options.discard):
         await _release(cluster, cleanup, options, reporter)

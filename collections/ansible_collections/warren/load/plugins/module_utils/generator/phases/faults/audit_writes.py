@@ -13,7 +13,6 @@ import typing as t
 from ....api.cluster import ENQUEUE_SLACK, ENQUEUE_TIMEOUT
 from ....api.schema import message
 from ....records.figures import Figure
-from ....records.measurement import require
 from ....records.measurements.faults import AuditWritesResult
 from ....records.run_names import run_id_of, run_id_of_failing
 from ....records.unreadable import UnreadableTally
@@ -78,13 +77,13 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> AuditWr
     reporter.problems.extend(write_audit.sentences(outcome))
     measured = AuditWritesResult(manager=answer.manager, listed=len(services))
     measured |= write_audit.measurements(outcome)
-    verdict = "all as acknowledged" if outcome.kept else f"{measured.broken} are not as acknowledged"
+    verdict = "all as acknowledged" if outcome.kept else f"{outcome.broken} are not as acknowledged"
     reporter.progress(
         len(journaled), len(journaled), "writes", f"{len(journaled)} creates checked, {verdict}", now=True
     )
     if damaged.rows():
         # An unreadable journal line may have recorded a create that was later lost, so mark the count as incomplete.
-        broken = Figure(value=int(require(measured.broken)), unit="creations", low=None, high=None, n=1)
+        broken = Figure(value=outcome.broken, unit="creations", low=None, high=None, n=1)
         measured.broken = broken | Figure(coverage="unreadable records in the run's journal", complete=False)
         measured.unreadable = damaged.rows()
     return measured

@@ -24,6 +24,7 @@ from pathlib import Path
 from ....api.errors import WarrenError, is_transient
 from ....api.timers import HEARTBEAT, NODE_DOWN_AFTER, RECONCILER_TICK, SCHEDULER_TICK
 from ....records import defaults, journal
+from ....records.events import Created, CreateSent
 from ....records.measurements.faults import NodeChange, RecoveryResult
 from ....records.run_names import run_id_of
 from ...checks.events import BACK
@@ -460,13 +461,10 @@ def _expected_sizes(folder: Path, run_id: str) -> Sizes:
     requested: Sizes = {}
     acknowledged: Sizes = {}
     for event in journal.read(folder / "journal.jsonl"):
-        name = str(event.get("service", ""))
-        if run_id_of(name) != run_id:
-            continue
-        if event["event"] == "create":
-            requested[name] = journaled_size(event)
-        elif event["event"] in ("created", "found") and name in requested:
-            acknowledged[name] = requested[name]
+        if isinstance(event, CreateSent) and run_id_of(event.service) == run_id:
+            requested[event.service] = journaled_size(event)
+        elif isinstance(event, Created) and event.service in requested:
+            acknowledged[event.service] = requested[event.service]
     return acknowledged
 
 

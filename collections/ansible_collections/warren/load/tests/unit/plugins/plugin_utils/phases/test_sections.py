@@ -9,6 +9,8 @@ from types import SimpleNamespace
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.plugin_utils.display.blocks import Table
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.findings import find
 from ansible_collections.warren.load.plugins.plugin_utils.phases import PHASES
@@ -18,7 +20,7 @@ LEAKS = {"rounds": 1, "churned": 5, "still_running": 0, "held": []}
 
 
 def facts(phase, measurements):
-    document = {"run": {}, "measurements": measurements}
+    document = {"run": {}, "measurements": load(Measurements, measurements)}
     entries = [entry for section in PHASES[phase].sections.values() for entry in section(document)]
     return {entry.name: entry.text for entry in entries if not isinstance(entry, str)}
 
@@ -131,7 +133,7 @@ def test_each_generator_has_a_row():
     measured = {"name": "near", "sent": 10, "calls": 10, "lost": "", "audit": {"valid": True, "send_lag_p99_ms": 2.0}}
     measured["clock_offset"] = {"value": 0.004, "low": 0.003, "high": 0.005}
     rows = [measured, measured | {"audit": {"valid": False}}, {"name": "far", "sent": 0, "calls": 10, "lost": "gone"}]
-    document = {"run": {}, "measurements": {"latency": {"generators": rows}}}
+    document = {"run": {}, "measurements": load(Measurements, {"latency": {"generators": rows}})}
     entries = (entry for section in PHASES["latency"].sections.values() for entry in section(document))
     (table,) = (entry for entry in entries if isinstance(entry, Table))
     assert [(*row[:2], *row[4:]) for row in table.rows] == [
@@ -166,6 +168,6 @@ def test_a_rollout_has_its_sizes_and_its_time():
 def test_a_burst_without_ticks_has_no_table():
     phases = [{"name": name} for name in ("create", "await", "cleanup")]
     awaited = {"scheduler": {"ticks": 0, "rows": []}, "placement": {"worker-1": 3}}
-    document = {"run": {"phases": phases}, "measurements": {"await": awaited}}
+    document = {"run": {"phases": phases}, "measurements": load(Measurements, {"await": awaited})}
     title, placement = (entry for section in PHASES["await"].sections.values() for entry in section(document))
     assert (title, placement.text) == ("Scheduler Burst", "all on worker-1")

@@ -18,6 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.phases impor
     early_sightings,
 )
 from ansible_collections.warren.load.plugins.module_utils.records import journal
+from ansible_collections.warren.load.plugins.module_utils.records.events import Polled
 
 from .conftest import RUN_ID
 
@@ -87,7 +88,7 @@ def test_the_gap_between_the_modules_describes_only_its_own_containers(run_phase
         container = cluster.add_container(cluster.add_service(name, 1, began), delay=1.0)
         events += [{"t": began, "event": kind, "service": name, "replicas": 1} for kind in ("create", "created")]
         running = {name: [container.id]} if number < 10 else {}
-        events.append({"event": early_sightings.EVENT, "at": began + number, "running": running})
+        events.append({"event": Polled.TAG, "at": began + number, "running": running})
     kept = journal.Journal(tmp_path / "journal.jsonl")
     kept.write("create", *events)
     kept.close()

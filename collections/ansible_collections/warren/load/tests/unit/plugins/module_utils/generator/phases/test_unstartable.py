@@ -115,7 +115,12 @@ def test_the_problem_leads_to_the_bug(watch):
     step = watch(at_start=lambda _age, _index: "running")
     name = next(row["id"] for row in step["containers"] if row["fails_at"] == START)
     containerd = {"worker-1": PULLED["worker-1"] | {"containers": {name: "stopped"}}}
-    log = {"node_id": "worker-1", "read": True, "reasons": [{"text": "another error", "ids": ["other"]}]}
+    log = {
+        "name": "worker-1",
+        "node_id": "worker-1",
+        "read": True,
+        "reasons": [reason],
+    }
     (finding,) = judged(step, containerd, [log])[1]
     assert (
         finding.sentence

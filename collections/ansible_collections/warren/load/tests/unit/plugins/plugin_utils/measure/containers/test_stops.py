@@ -8,6 +8,8 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.judge import judging, rows
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.plugin_utils.measure.containers.stops import (
     retired_metrics,
     with_deferred_stops,
@@ -71,7 +73,7 @@ def test_an_exempt_container_counts_for_its_known_defect(start, worker, defect, 
     ("samplers", "verdict"), [([hollow(None)], "fail"), ([hollow(103)], "pass"), ([], "not judged")]
 )
 def test_the_objective(small, samplers, verdict):
-    measured = small["measurements"] | {"retired": retired_metrics(RETIRED, samplers, {}, {})}
+    measured = load(Measurements, small["measurements"] | {"retired": retired_metrics(RETIRED, samplers, {}, {})})
     own = rows.load_rows([row for row in objectives() if row["id"] in ("containers-stopped", "manager-memory")])
     judgement = judging.judge(measured, small["audit"], own, scale="small", marks=["hollow"])
     assert (judgement["judgements"][-1]["verdict"], judgement["green"]) == (verdict, verdict != "fail")
