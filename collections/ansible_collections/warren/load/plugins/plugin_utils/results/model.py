@@ -156,6 +156,7 @@ class TestedManager(t.TypedDict, total=False):
     """A manager before the load. It has the keys that the module cluster_info documents."""
 
     name: str
+    raft_address: str | None
 
 
 class Controller(t.TypedDict):

@@ -8,7 +8,8 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Callable
 
-from ...results.model import Measurements, Terms
+from ....module_utils.records.measurements.tree import Measurements
+from ...results.model import Terms
 from .examples import Example, Missed
 from .planned import PlannedCase
 
@@ -17,5 +18,5 @@ class Check(t.NamedTuple):
     owed: Callable[[PlannedCase], Terms | bool] = lambda _plan: True
     """Returns False if the plan excuses the objective, True if it is owed, or the terms on which it is owed."""
     example: Callable[[Missed], Example | None] = lambda _miss: None
-    waived: Callable[[Measurements], bool] = lambda _measurements: False
+    waived: Callable[[Measurements], bool] | None = None
     """Returns whether the measurements of the objective's step show that there was nothing to judge."""

@@ -20,12 +20,12 @@ from ....module_utils.api.timers import (
 )
 from ....module_utils.generator.engine.arrivals import RISING, mean_share
 from ....module_utils.generator.timing.methods import parse_mix
-from ....module_utils.records.measurement import count_at, counts_at, tail_of, tree_at, value_at
+from ....module_utils.records.measurement import tail_of
 from ....module_utils.text.units import number, pluralize, quantity
 from ...display.wording import highest_rate_text
 from ...phases import call_phase
 from ...results.model import Terms
-from ..findings.evidence import BUSY, Evidence, Finding, about, format_counts
+from ..findings.evidence import BUSY, Evidence, Finding, about, format_count, format_counts, largest_first, shown
 from .base import Check
 from .planned import CALLING, PlannedCase
 
@@ -65,9 +65,10 @@ def _lists_services(plan: PlannedCase) -> bool:
 
 @about("calls")
 def latency(evidence: Evidence) -> Iterator[Finding]:
-    calls = evidence.read("latency.calls")
-    if errors := evidence.count("latency.error_count"):
-        by_error = evidence.counts("latency.errors")
+    timed = evidence.measurements.latency
+    calls = shown(timed.calls)
+    if errors := timed.error_count:
+        by_error = largest_first(timed.errors)
         causes = f' with "{min(by_error)}"' if list(by_error.values()) == [errors] else format_counts(by_error)
         yield Finding(
             "latency-errors",
@@ -75,28 +76,28 @@ def latency(evidence: Evidence) -> Iterator[Finding]:
             f"{errors} of {calls} measured calls failed{causes}",
             objective="calls-answered",
         )
-    withheld = evidence.count("latency.withheld")
-    if unsent := evidence.count("latency.unsent") - withheld:
+    if unsent := (timed.unsent or 0) - (timed.withheld or 0):
         sentence = f"{unsent} of {calls} planned calls were not sent, because the server had not answered earlier ones"
         yield Finding("latency-unanswered", "problem", sentence)
-    planned, achieved = evidence.value("latency.rate_planned"), evidence.value("latency.rate_achieved")
+    planned, achieved = timed.rate_planned, timed.rate_achieved.value
     if planned:
-        planned *= mean_share(str(evidence.get("latency.arrivals")))
+        planned *= mean_share(timed.arrivals or "")
     if planned and achieved is not None and achieved < 0.9 * planned and not errors:
         sentence = f"{number(achieved)} calls a second were answered instead of the planned {number(planned)}"
         yield Finding("latency-rate", "warning", sentence)
-    if evidence.count("latency.concurrency"):
+    if timed.concurrency:
         yield Finding(
             "closed-loop",
             "warning",
-            f"Latency was measured in a closed loop of {evidence.read('latency.concurrency')} callers, so no "
-            "objective judges it",
+            f"Latency was measured in a closed loop of {timed.concurrency} callers, so no objective judges it",
             _OMISSION,
         )
-    tail = tail_of(evidence.get("latency.response_time"))
-    lag, response = evidence.value(f"latency.send_lag.{tail}"), evidence.value(f"latency.response_time.{tail}")
+    tail = tail_of(timed.response_time)
+    lag, response = (
+        (spread.max if tail == "max" else spread.p99).value for spread in (timed.send_lag, timed.response_time)
+    )
     if lag is not None and response and lag > 1.0 and lag > 0.5 * response:
-        generator_lag = value_at(evidence.audit, "generator.send_lag_p99_ms")
+        generator_lag = evidence.audit.generator.send_lag_p99_ms
         source = "the generator's own send lag"
         if generator_lag is not None and generator_lag < 0.5 * lag:
             source = "send lag: calls waited for a new connection, or for the server to accept more concurrent calls"
@@ -111,18 +112,16 @@ def latency(evidence: Evidence) -> Iterator[Finding]:
 @about("calls")
 def regular_stalls(evidence: Evidence) -> Iterator[Finding]:
     """Report stalls that recur with a fixed period."""
-    stalls = evidence.get("latency.stalls")
-    if not isinstance(stalls, dict):
+    stalls, started = evidence.measurements.latency.stalls, evidence.measurements.latency.started
+    if stalls.period is None or stalls.length is None:
         return
-    period, slowdown = float(stalls["period"]), value_at(stalls, "slower")
-    effect = f"took {number(slowdown)} times longer" if slowdown else "had to wait"
-    sentence = f"Every {number(period)} s, for about {quantity(1e3 * float(stalls['length']), 'ms')}, calls {effect}"
-    because = _describe_matching_timers(evidence, period)
-    started, first_offset = evidence.value("latency.started"), value_at(stalls, "first")
-    if started is not None and first_offset is not None:
-        began = datetime.datetime.fromtimestamp(started + first_offset, datetime.UTC)
+    effect = f"took {number(stalls.slower)} times longer" if stalls.slower else "had to wait"
+    sentence = f"Every {number(stalls.period)} s, for about {quantity(1e3 * stalls.length, 'ms')}, calls {effect}"
+    because = _describe_matching_timers(evidence, stalls.period)
+    if started is not None and stalls.first is not None:
+        began = datetime.datetime.fromtimestamp(started + stalls.first, datetime.UTC)
         because += f" The first stall was at {began:%H:%M:%S}.{began.microsecond // 100_000} UTC."
-    yield Finding("periodic-stall", "warning", f"{sentence}, in {stalls['seen']} of {stalls['cycles']} cycles", because)
+    yield Finding("periodic-stall", "warning", f"{sentence}, in {stalls.seen} of {stalls.cycles} cycles", because)
 
 
 def _describe_matching_timers(evidence: Evidence, period: float) -> str:
@@ -148,17 +147,20 @@ def _describe_matching_timers(evidence: Evidence, period: float) -> str:
 
 @about("calls")
 def throughput(evidence: Evidence) -> Iterator[Finding]:
-    for part, manner in (("ab", "sent concurrently"), ("parallel", "by parallel clients")):
-        if errors := evidence.count(f"throughput.{part}.error_count"):
-            causes = format_counts(evidence.counts(f"throughput.{part}.errors"))
-            calls = evidence.read(f"throughput.{part}.calls")
-            yield Finding(f"throughput-errors-{part}", "problem", f"{errors} of {calls} calls {manner} failed{causes}")
-    if evidence.value("throughput.highest_rate"):
-        limit = evidence.get("throughput.limit.of")
+    result = evidence.measurements.throughput
+    for part, loop, manner in (
+        ("ab", result.ab, "sent concurrently"),
+        ("parallel", result.parallel, "by parallel clients"),
+    ):
+        if loop.error_count:
+            causes = format_counts(largest_first(loop.errors))
+            sentence = f"{loop.error_count} of {shown(loop.calls)} calls {manner} failed{causes}"
+            yield Finding(f"throughput-errors-{part}", "problem", sentence)
+    if result.highest_rate.value:
         yield Finding(
             "throughput",
-            "note" if limit == "server" else "warning",
-            f"The server answered up to {highest_rate_text(tree_at(evidence.measurements, 'throughput'))}",
+            "note" if result.limit.of == "server" else "warning",
+            f"The server answered up to {highest_rate_text(result)}",
             f"Latency objectives use open-loop calls sent at half of that rate, not the closed-loop calls. {_OMISSION}",
         )
 
@@ -166,9 +168,9 @@ def throughput(evidence: Evidence) -> Iterator[Finding]:
 @about("calls", "crash")
 def retried(evidence: Evidence) -> Iterator[Finding]:
     """Report calls that failed and were retried: as a warning, or as a note if the run injected a fault."""
-    retries_by_phase = {str(phase.get("name")): counts_at(phase, "retries") for phase in evidence.phases}
+    retries_by_phase = {phase["name"]: phase.get("retries", {}) for phase in evidence.phases}
     counts = {name: sum(retries.values()) for name, retries in retries_by_phase.items() if retries}
-    if scrapes := sum(count_at(row, "scrapes_failed") or 0 for row in evidence.table("resources.sampler")):
+    if scrapes := sum(row.scrapes_failed or 0 for row in evidence.measurements.resources.sampler):
         counts["the collection of metrics"] = scrapes
     if not counts:
         return
@@ -179,7 +181,7 @@ def retried(evidence: Evidence) -> Iterator[Finding]:
         by_phase = f" during {min(counts)}"
     yield Finding(
         "retries",
-        "note" if evidence.get("faults.faults") else "warning",
+        "note" if evidence.measurements.faults.faults else "warning",
         f"{pluralize(total, 'call')} failed and {'was' if total == 1 else 'were'} repeated{by_phase}"
         f"{format_counts(dict(by_error.most_common()))}",
     )
@@ -194,17 +196,18 @@ def _reads_during_deletes(plan: PlannedCase) -> Terms | bool:
 @about("reads")
 def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
     """Report list calls that failed or slowed down sharply while services were being created or deleted."""
-    idle_median = evidence.value("latency.response_time.p50")
-    for phase in (name for name in evidence.measurements if name != "steps" and evidence.get(f"{name}.reads")):
-        verb = "deleted" if "services_left" in tree_at(evidence.measurements, phase) else "created"
-        calls, median = (
-            evidence.format_count(f"{phase}.reads.calls", "list"),
-            evidence.value(f"{phase}.reads.response_time.p50"),
-        )
-        if errors := evidence.count(f"{phase}.reads.error_count"):
-            causes = format_counts(evidence.counts(f"{phase}.reads.errors"))
-            sentence = f"{errors} of {calls} failed while services were {verb}{causes}"
-            yield Finding(f"reads-failed-{phase}", "note" if evidence.get("faults.faults") else "problem", sentence)
+    run = evidence.measurements
+    idle_median = run.latency.response_time.p50.value
+    for phase, reads, verb in (
+        ("create", run.create.reads, "created"),
+        ("settle", run.settle.reads, "deleted"),
+        ("cleanup", run.cleanup.reads, "deleted"),
+    ):
+        median = reads.response_time.p50.value
+        if errors := reads.error_count:
+            causes = format_counts(largest_first(reads.errors))
+            sentence = f"{errors} of {format_count(reads.calls, 'list')} failed while services were {verb}{causes}"
+            yield Finding(f"reads-failed-{phase}", "note" if run.faults.faults else "problem", sentence)
         elif median and median > max(SLOW_READ, SLOWDOWN_FACTOR * (idle_median or 0.0)):
             when_idle = f", and {number(idle_median)} ms in the latency phase" if idle_median else ""
             yield Finding(

@@ -10,11 +10,10 @@ from collections.abc import Iterator
 
 from ....module_utils.api.known_defects import FORGOTTEN_CONTAINERS, REMOVED_NODES
 from ....module_utils.judge.cause_table import STATED_ERROR
-from ....module_utils.records.measurement import read, texts_at
 from ....module_utils.text.units import number, pluralize
 from ...measure.containers.record_fates import record_fates
 from ...results.model import Terms
-from ..findings.evidence import CLEANUP, MAX_HOSTS_NAMED, Evidence, Finding, about
+from ..findings.evidence import CLEANUP, MAX_HOSTS_NAMED, Evidence, Finding, about, format_count
 from .base import Check
 from .examples import Example, Missed
 from .leaks import why_left
@@ -25,9 +24,10 @@ _REMOVE = "If the cluster still runs, remove the leftovers"
 
 def containers_left(evidence: Evidence) -> Iterator[Finding]:
     """Report containers left on the hosts, hosts whose containerd did not answer, and images that had to be pulled."""
-    running, stopped = evidence.count("containers.left_running"), evidence.count("containers.left_stopped")
+    containers = evidence.measurements.containers
+    running, stopped = containers.left_running or 0, containers.left_stopped or 0
     if running or stopped:
-        removed = running + stopped - evidence.count("containers.left")
+        removed = running + stopped - int(containers.left.value or 0)
         yield Finding(
             "left-on-hosts",
             "warning",
@@ -37,46 +37,46 @@ def containers_left(evidence: Evidence) -> Iterator[Finding]:
             ("cleanup", "containers"),
             defects=[FORGOTTEN_CONTAINERS.id],
         )
-    for row in evidence.table("containers.silent")[:MAX_HOSTS_NAMED]:
-        lasted = "until the end of the run" if row["seconds"] is None else f"for {read(row, 'seconds')} s"
+    for row in containers.silent[:MAX_HOSTS_NAMED]:
+        lasted = "until the end of the run" if row.seconds is None else f"for {number(row.seconds)} s"
         yield Finding(
-            f"containerd-silent-{row['host']}",
+            f"containerd-silent-{row.host}",
             "problem",
-            f"containerd on {row['host']} did not answer {lasted}: {row['reason']}",
+            f"containerd on {row.host} did not answer {lasted}: {row.reason}",
             families=["containers"],
             role=STATED_ERROR,
             objective="containerd-answers",
         )
-    if cold_hosts := texts_at(evidence.measurements, "containers.cold"):
+    if containers.cold:
         yield Finding(
             "image-cold",
             "note",
-            f"The image had not been pulled on {', '.join(cold_hosts[:MAX_HOSTS_NAMED])} before the load began",
+            f"The image had not been pulled on {', '.join(containers.cold[:MAX_HOSTS_NAMED])} before the load began",
             "Start times include the pull, so the next run may be faster.",
         )
 
 
 @about("cleanup")
 def leftovers(evidence: Evidence) -> Iterator[Finding]:
+    run, cleanup = evidence.measurements, evidence.measurements.cleanup
     if evidence.keep:
-        services = evidence.count("create.created") + evidence.count("create.found")
-        lost = evidence.count("invariants.creates_lost") or evidence.count("cleanup.services_vanished")
+        services = (run.create.created or 0) + (run.create.found or 0)
+        lost = run.invariants.creates_lost or cleanup.services_vanished or 0
         kept_text = pluralize(services - lost, "service")
-        if evidence.get("settle"):  # the settle step has deleted the created services
-            records = evidence.format_count("settle.records_left", "container record")
-            kept_text = f"{evidence.format_count('settle.services_left', 'service')} and {records} of deleted services"
+        if run.settle:  # the settle step has deleted the created services
+            records = format_count(run.settle.records_left, "container record")
+            kept_text = f"{format_count(run.settle.services_left, 'service')} and {records} of deleted services"
         yield Finding("kept", "note", f"{kept_text} stayed on the cluster because warren_load_keep is set")
         return
-    records_left = evidence.count("cleanup.containers_left")
-    if services := evidence.count("cleanup.services_left"):
+    if cleanup.services_left:
         yield Finding(
             "services-left",
             "problem",
-            f"{pluralize(services, 'service')} of the run could not be deleted",
+            f"{pluralize(cleanup.services_left, 'service')} of the run could not be deleted",
             advice=_REMOVE,
             offer=CLEANUP,
         )
-    stuck = evidence.count("cleanup.stuck")
+    records_left, stuck = cleanup.containers_left or 0, cleanup.stuck or 0
     if stuck:
         yield Finding(
             "records-stuck",
@@ -87,7 +87,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
         )
     if records_left > stuck:
         removable = records_left - stuck
-        reasons = "; ".join(texts_at(evidence.measurements, "cleanup.why_left"))
+        reasons = "; ".join(cleanup.why_left)
         yield Finding(
             "records-left",
             "problem",
@@ -98,8 +98,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
             advice=_REMOVE,
             offer=CLEANUP,
         )
-    orphans = evidence.count("cleanup.orphans_found")
-    if orphans and not evidence.get("leaks"):
+    if (orphans := cleanup.orphans_found) and not run.leaks:
         sentence = f"Cleanup found {pluralize(orphans, 'container record')} whose service had been deleted earlier"
         yield Finding("orphans", "note", sentence)
     yield from _cleaned_records(evidence)
@@ -107,11 +106,12 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
 
 def _cleaned_records(evidence: Evidence) -> Iterator[Finding]:
     """Report who removed the records of the services that the cleanup deleted."""
-    purged, duration = evidence.count("cleanup.containers_purged"), evidence.value("cleanup.duration")
+    cleanup = evidence.measurements.cleanup
+    purged, duration = cleanup.containers_purged or 0, cleanup.duration
     duration_text = f" in {number(duration)} s" if duration is not None else ""
     fates = record_fates(evidence.measurements, "cleanup")
-    if left_behind := evidence.count("cleanup.containers_left_behind"):
-        discarded = evidence.value("cleanup.containers_discarded") is not None
+    if left_behind := cleanup.containers_left_behind:
+        discarded = cleanup.containers_discarded is not None
         fate = "they went away with the cluster" if discarded else f"the run removed {purged}{duration_text}"
         subject = "Hollow workers" if fates.forgotten == left_behind else "DeleteService"
         sentence = f"{subject} left {pluralize(left_behind, 'container record')} behind; {fate}"
@@ -120,7 +120,7 @@ def _cleaned_records(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "records-purged", "note", f"The cleanup removed {pluralize(purged, 'container record')}{duration_text}"
         )
-    if removed := evidence.count("cleanup.containers_removed_by_warren"):
+    if removed := cleanup.containers_removed_by_warren:
         sentence = f"Warren itself removed {pluralize(removed, 'container record')} of the deleted services"
         yield Finding("records-removed", "note", sentence)
 

@@ -9,7 +9,7 @@ import functools
 from collections.abc import Iterator
 
 from ....module_utils.text.units import pluralize
-from ..findings.evidence import Evidence, Finding, about, format_counts
+from ..findings.evidence import Evidence, Finding, about, format_counts, largest_first, shown
 from .base import Check
 from .examples import refused_write
 from .planned import PlannedCase, with_probes
@@ -17,39 +17,39 @@ from .planned import PlannedCase, with_probes
 
 @about("creates")
 def creations(evidence: Evidence) -> Iterator[Finding]:
-    services = evidence.read("create.services")
-    failed, ambiguous = evidence.count("create.failed"), evidence.count("create.ambiguous")
+    run, create = evidence.measurements, evidence.measurements.create
+    services = shown(create.services)
     # Creates cannot succeed while a fault keeps the only manager down. The write check judges their outcome.
-    severity = "note" if evidence.get("failover.imposed") and "failed-creations" not in evidence.missed else "problem"
-    if failed:
-        causes = format_counts(evidence.counts("create.causes"))
+    severity = "note" if run.failover.imposed and "failed-creations" not in evidence.missed else "problem"
+    if failed := create.failed:
+        causes = format_counts(largest_first(create.causes))
         yield Finding(
             "create-failed", severity, f"{failed} of {services} creates failed{causes}", objective="failed-creations"
         )
-    if failed_probes := evidence.count("create.probes_failed"):
-        causes = format_counts(evidence.counts("latency.probes.errors") or evidence.counts("await.probes.errors"))
+    if failed_probes := create.probes_failed:
+        causes = format_counts(largest_first(run.latency.probes.errors or run.await_.probes.errors))
         yield Finding(
             "create-probes",
             "problem",
             f"{pluralize(failed_probes, 'probe service')} could not be created{causes}",
             objective="failed-creations",
         )
-    if ambiguous:
+    if ambiguous := create.ambiguous:
         yield Finding(
             "create-ambiguous",
             severity,
             f"The outcome of {pluralize(ambiguous, 'create')} is unknown: no answer came, and no service with that "
             "name was found",
         )
-    if left_out := evidence.count("create.left_out"):
+    if left_out := create.left_out:
         yield Finding("create-left-out", "problem", f"{left_out} of {services} creates were never sent")
-    if unanswered := evidence.count("create.found"):
+    if unanswered := create.found:
         yield Finding(
             "create-found",
             "note",
             f"{pluralize(unanswered, 'service')} had been created although the create call got no reply",
         )
-    if retries := evidence.count("create.retries"):
+    if retries := create.retries:
         yield Finding(
             "create-retries",
             "note",

@@ -9,8 +9,7 @@ from collections.abc import Iterator
 
 from ....module_utils.api.known_defects import MANAGER_RESTART
 from ....module_utils.node.faults.fault_kinds import RESTARTING
-from ....module_utils.records.measurement import lookup, require
-from ...measure.faults import fault_episodes, fault_restarts
+from ...measure.faults import fault_restarts
 from ...measure.processes import start_crashes
 from ..findings.evidence import Evidence, Finding, about, for_each_fault
 from .base import Check
@@ -22,31 +21,30 @@ ELECTION_WITHIN = 10.0  # seconds of a leader's silence after which there must b
 @for_each_fault
 @about("failover")
 def outages(evidence: Evidence) -> Iterator[Finding]:
-    if evidence.get("probe.writes.recovered") is False:
+    run, failover = evidence.measurements, evidence.measurements.failover
+    if run.probe.writes.recovered is False:
         yield Finding(
             "writes-never-again", "problem", "Writes still failed when the polls ended", objective="writes-recovered"
         )
-    seconds = evidence.value("failover.write_outage")
-    election = evidence.value("failover.election")
-    if evidence.get("failover.imposed"):
-        if seconds is not None and evidence.get("probe.writes.recovered"):
-            start_event = "the start-up of" if evidence.get("loss.restart") else "the end of the fault on"
-            sentence = f"Writes were back {seconds:.2f} s after {start_event} {evidence.get('failover.was')}"
+    seconds, election = failover.write_outage.value, failover.election.value
+    if failover.imposed:
+        if seconds is not None and run.probe.writes.recovered:
+            start_event = "the start-up of" if run.loss.restart else "the end of the fault on"
+            sentence = f"Writes were back {seconds:.2f} s after {start_event} {failover.was}"
             yield Finding("write-outage", "note", sentence)
     elif seconds:
         elected = "" if election is None else f"; a new leader was elected after {election:.2f} s"
-        sentence = f"After the loss of {evidence.get('failover.was')} nothing was written for {seconds:.2f} s{elected}"
+        sentence = f"After the loss of {failover.was} nothing was written for {seconds:.2f} s{elected}"
         yield Finding("write-outage", "note", sentence)
-    later_outage = evidence.value("failover.later_outage")
+    later_outage = failover.later_outage.value
     if later_outage and later_outage >= 1:
         sentence = f"A later write outage of {later_outage:.2f} s cannot be attributed to the fault itself"
         yield Finding("later-outage", "warning", sentence)
-    if evidence.count("failover.wrong_target"):
+    if failover.wrong_target:
         yield Finding(
             "wrong-target",
             "problem",
-            f"The leadership had just moved when {evidence.get('failover.was')} was hit, so the fault missed the "
-            "leader",
+            f"The leadership had just moved when {failover.was} was hit, so the fault missed the leader",
             objective="wrong-target",
         )
 
@@ -55,16 +53,16 @@ def outages(evidence: Evidence) -> Iterator[Finding]:
 @about("failover")
 def unexpected_leader_changes(evidence: Evidence) -> Iterator[Finding]:
     """Warn about leader changes that the injected fault does not explain."""
-    terms = evidence.table("probe.terms")
-    old_leader, faults = evidence.get("failover.was"), evidence.table("faults.faults")
-    hit_time = min((require(fault, "start") for fault in faults if fault.get("target") == old_leader), default=0.0)
-    terms_before = [term for term in terms if not old_leader or require(term, "start") <= hit_time]
+    run = evidence.measurements
+    terms, old_leader = run.probe.terms, run.failover.was
+    hit_time = min((fault.start for fault in run.faults.faults if fault.target == old_leader), default=0.0)
+    terms_before = [term for term in terms if not old_leader or term.start <= hit_time]
     # Check for leader changes before and after the failover separately, so that the failover itself is not reported.
     parts = {"before the fault": terms_before, "after the failover": terms[len(terms_before) :]}
-    if not terms_before or terms_before[-1]["leader"] != old_leader:
+    if not terms_before or terms_before[-1].leader != old_leader:
         parts = {"though the fault did not hit the leader": terms}
     for timing, part in parts.items():
-        leaders = [str(term["leader"]) for term in part]
+        leaders = [term.leader for term in part]
         if len(leaders) > 1:
             yield Finding(
                 "leader-moved",
@@ -78,35 +76,32 @@ def _restarts(plan: PlannedCase) -> bool:
     return plan.options("faults")["fault"]["kind"] in RESTARTING
 
 
+@for_each_fault
 @about("failover")
 def failed_restarts(evidence: Evidence) -> Iterator[Finding]:
-    for episode in fault_episodes.each(evidence.measurements):
-        for restart in fault_restarts.recorded(episode):
-            if restart.failed:
-                details = [
-                    *_reasons(restart, evidence.kept_logs),
-                    f"Its folder {fault_restarts.snapshot_text(restart)}.",
-                ]
-                yield Finding(
-                    "restart-failed",
-                    "problem",
-                    fault_restarts.outcome_text(restart),
-                    " ".join(details),
-                    objective="restart-state",
-                    defects=[MANAGER_RESTART.id],
-                    details=details,
-                )
+    for restart in fault_restarts.recorded(evidence.measurements):
+        if restart.failed:
+            details = [*_reasons(restart, evidence.kept_logs), f"Its folder {fault_restarts.snapshot_text(restart)}."]
+            yield Finding(
+                "restart-failed",
+                "problem",
+                fault_restarts.outcome_text(restart),
+                " ".join(details),
+                objective="restart-state",
+                defects=[MANAGER_RESTART.id],
+                details=details,
+            )
 
 
 def _reasons(restart: fault_restarts.ManagerRestart, kept_logs: list[str]) -> Iterator[str]:
     if crash := restart.crash:
-        yield from [*crash["stack"][:1], *start_crashes.frames(crash["stack"])]
-        yield from (f"Its log says: {line.strip().rstrip('.')}." for line in crash["last_lines"][-1:])
+        yield from [*crash.stack[:1], *start_crashes.frames(crash.stack)]
+        yield from (f"Its log says: {line.strip().rstrip('.')}." for line in crash.last_lines[-1:])
         yield from start_crashes.log_place(crash, kept_logs)
         return
     if example := fault_restarts.example_text(restart):
         yield example
-    if error := restart.polls.get("error"):
+    if error := restart.polls.error:
         yield f"The last poll failed: {error}."
 
 
@@ -114,10 +109,10 @@ def _needs_election(plan: PlannedCase) -> bool:
     return hits(plan, "leader") and not hits_sole_manager(plan) and silences(plan, ELECTION_WITHIN)
 
 
-_RESTART = Check(_restarts, waived=lambda fault: lookup(fault, "loss.restart.refuses_reads") is True)
+_RESTART = Check(_restarts, waived=lambda fault: fault.loss.restart.refuses_reads)
 CHECKS = {
     "wrong-target": Check(lambda plan: hits(plan, "leader")),
-    "failover-election": Check(_needs_election, waived=lambda fault: lookup(fault, "failover.imposed") is True),
+    "failover-election": Check(_needs_election, waived=lambda fault: fault.failover.imposed),
     "write-outage": Check(lambda plan: not hits(plan, "worker")),
     "read-outage": Check(lambda plan: not (hits(plan, "worker") or hits_sole_manager(plan))),
     **dict.fromkeys(("restart-state", "restart-time"), _RESTART),

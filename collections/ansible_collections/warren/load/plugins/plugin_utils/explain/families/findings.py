@@ -52,12 +52,12 @@ def find(document: Results) -> list[Finding]:
 
 def phases_failed(evidence: Evidence) -> Iterator[Finding]:
     for phase in evidence.phases:
-        if phase.get("status") == "failed":
-            error, command = shell.split_error(str(phase.get("error") or "no reason was given"))
+        if phase["status"] == "failed":
+            error, command = shell.split_error(phase.get("error") or "no reason was given")
             reason = " ".join(error.split())
-            name, family = str(phase.get("name")), causes.phase_family(phase)
-            gave_up = family == "containers" and evidence.get("await.settled") is False
-            join_failed = name == "bring-up" and evidence.count("manager_starts.failed_joins")
+            name, family = phase["name"], causes.phase_family(phase)
+            gave_up = family == "containers" and evidence.measurements.await_.settled is False
+            join_failed = name == "bring-up" and evidence.measurements.manager_starts.failed_joins
             yield Finding(
                 f"phase-failed-{name}",
                 "problem",

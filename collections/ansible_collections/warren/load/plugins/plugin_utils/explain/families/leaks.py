@@ -10,13 +10,12 @@ from collections.abc import Iterator
 
 from ....module_utils.api.known_defects import RECORDS
 from ....module_utils.node.sampler.retention import GOROUTINES, MIN_REPEATED_RISE, OPEN_FILES
-from ....module_utils.records.measurement import count_at, read, require, text_at, texts_at, tree_at, value_at
 from ....module_utils.text.units import all_of, number, pluralize
 from ...measure.calls.invariants import describe_reply_limit
 from ...measure.containers.record_fates import Fates, record_fates
 from ...measure.processes import kept
 from ..findings import cause_rules
-from ..findings.evidence import Evidence, Finding, about
+from ..findings.evidence import Evidence, Finding, about, format_count, shown
 from .base import Check
 from .planned import PlannedCase, sees_every_containerd, sees_every_process
 
@@ -51,41 +50,32 @@ def why_left(records_left: int, fates: Fates) -> str:
 
 def hold_phase_problems(evidence: Evidence) -> Iterator[Finding]:
     """Report containers that were not running, and problems with service churn, while the load was held steady."""
-    if short_polls := evidence.count("hold.short_looks"):
-        lowest_percent = evidence.read("hold.running_least")
-        sentence = (
-            f"In {short_polls} of {evidence.format_count('hold.looks', 'poll')}, some containers were not running"
-        )
+    hold, churn = evidence.measurements.hold, evidence.measurements.hold.churn
+    if hold.short_looks:
+        sentence = f"In {hold.short_looks} of {format_count(hold.looks, 'poll')}, some containers were not running"
         yield Finding(
             "load-short",
             "problem",
-            f"{sentence}; at worst, only {lowest_percent} % were running",
+            f"{sentence}; at worst, only {shown(hold.running_least.value)} % were running",
             families=("containers",),
             objective="load-held",
         )
-    churn = evidence.get("hold.churn")
-    if not isinstance(churn, dict):
-        return
-    records_left, deleted = churn["records_left"], churn["deleted"]
-    if records_left:
+    if records_left := churn.records_left:
         fates = record_fates(evidence.measurements, "hold.churn")
-        fate = f"; the run removed {churn['records_purged']}" if churn["purge"] else ", still on the cluster"
+        fate = f"; the run removed {churn.records_purged}" if churn.purge else ", still on the cluster"
         yield Finding(
             "churn-records",
             "warning",
-            f"{pluralize(deleted, 'service')} that {'was' if deleted == 1 else 'were'} replaced left "
+            f"{format_count(churn.deleted, 'service')} that {'was' if churn.deleted == 1 else 'were'} replaced left "
             f"{pluralize(records_left, 'container record')} behind{fate}",
             why_left(records_left, fates),
             defects=leftover_defects(records_left, fates),
         )
-    if churn["late"]:
-        cycles = evidence.format_count("hold.churn.cycles", "churn cycle")
-        sentence = f"{churn['late']} of {cycles} took longer than the churn interval"
+    if churn.late:
+        sentence = f"{churn.late} of {format_count(churn.cycles, 'churn cycle')} took longer than the churn interval"
         yield Finding("churn-late", "note", f"{sentence}: raise warren_load_churn_interval")
-    if churn["slow"]:
-        sentence = (
-            f"The containers of {pluralize(int(require(churn, 'slow')), 'replaced service')} did not run within 60 s"
-        )
+    if churn.slow:
+        sentence = f"The containers of {pluralize(churn.slow, 'replaced service')} did not run within 60 s"
         yield Finding("churn-slow", "warning", sentence, families=("creates",))
 
 
@@ -97,11 +87,12 @@ def _has_footprints(plan: PlannedCase, rounds: int) -> bool:
 @about("leaks")
 def service_leaks(evidence: Evidence) -> Iterator[Finding]:
     """Report the records and resources that deleted services leaked."""
-    churned, per_service = evidence.count("leaks.churned"), evidence.value("leaks.container_records")
+    leaked = evidence.measurements.leaks
+    churned, per_service = leaked.churned, leaked.container_records.value
     if not churned:
         return
     if per_service:
-        running = evidence.count("leaks.still_running")
+        running = leaked.still_running
         running_text = f", and {running} of them still have the desired state running" if running else ""
         records_left, fates = round(per_service * churned), record_fates(evidence.measurements, "settle")
         subject = "Hollow workers left" if fates.forgotten == records_left else "Warren leaks"
@@ -116,12 +107,11 @@ def service_leaks(evidence: Evidence) -> Iterator[Finding]:
         )
     elif per_service == 0:
         yield Finding("no-leaked-records", "note", f"{churned} deleted services left no container record behind")
-    for row in evidence.table("leaks.held"):
-        resource = text_at(row, "what")
-        if row["grew"] and resource in _LEAKED:
-            figure = tree_at(row, "per_service")
-            span = f" ({read(figure, 'low')} to {read(figure, 'high')})" if figure["low"] != figure["high"] else ""
-            sentence = f"{row['process']} keeps {read(figure, 'value')} {row['unit']}{span} {_LEAKED[resource]}"
+    for row in leaked.held:
+        resource, figure = row.what, row.per_service
+        if row.grew and resource in _LEAKED:
+            span = f" ({shown(figure.low)} to {shown(figure.high)})" if figure.low != figure.high else ""
+            sentence = f"{row.process} keeps {shown(figure.value)} {row.unit}{span} {_LEAKED[resource]}"
             because = _WHY_DATABASE if resource == "database" and per_service else ""
             yield Finding(
                 f"leaked-{resource.replace('_', '-')}",
@@ -130,11 +120,11 @@ def service_leaks(evidence: Evidence) -> Iterator[Finding]:
                 because,
                 objective=f"leaked-{resource.removeprefix('open_')}",
             )
-        elif row.get("fills") and resource in _LEAKED:
+        elif row.fills and resource in _LEAKED:
             verb = "fills" if resource in ("heap", "database") else "fill"
-            sentence = f"The {resource.replace('_', ' ')} of {row['process']} {verb} up, which is not a leak"
+            sentence = f"The {resource.replace('_', ' ')} of {row.process} {verb} up, which is not a leak"
             yield Finding("fills-up", "note", sentence, "The growth slowed from round to round.")
-    for sentence in texts_at(evidence.measurements, "leaks.unavailable"):
+    for sentence in leaked.unavailable:
         yield Finding("leaks-unavailable", "warning", sentence)
 
 
@@ -142,34 +132,33 @@ def leaks(evidence: Evidence) -> Iterator[Finding]:
     """Report each manager resource whose usage kept growing under load, which suggests a leak."""
     yield from _leaked_records(evidence)
     calls = Counter[str]()
-    for row in evidence.table("rpcs.rows"):
-        calls[text_at(row, "method")] += count_at(row, "calls") or 0
+    for rpc in evidence.measurements.rpcs.rows:
+        calls[rpc.method] += rpc.calls
     top_calls = " and ".join(f"{pluralize(count, 'call')} of {name}" for name, count in calls.most_common(2))
     because = f"The run made {top_calls}." if top_calls else ""
-    fault_targets = {text_at(fault, "target") for fault in evidence.table("faults.faults")}
+    fault_targets = {fault.target for fault in evidence.measurements.faults.faults}
     for row in evidence.processes("managers"):
-        if row["name"] in fault_targets and (row.get("ended") or row.get("restarts")):
+        if row.name in fault_targets and (row.ended or row.restarts):
             continue  # a fault ended it under load, so it had no chance to release anything
         for name, label in _RISES.items():
-            first, last = (value_at(row, f"rises.{name}.{end}") for end in ("first", "last"))
-            if first is not None and last is not None and _KEPT.get(name) not in evidence.missed:
+            if (rise := row.rises.get(name)) and _KEPT.get(name) not in evidence.missed:
                 suffix = " while the load was steady" if name == "memory" else " and kept them"
-                sentence = f"{row['name']} went from {number(first)} to {number(last)} {label}{suffix}"
+                sentence = f"{row.name} went from {number(rise.first)} to {number(rise.last)} {label}{suffix}"
                 yield Finding(f"rising-{name.replace('_', '-')}", "warning", sentence, because, ("memory", "leaks"))
 
 
 @about("leaks")
 def _leaked_records(evidence: Evidence) -> Iterator[Finding]:
-    failing = tree_at(evidence.measurements, "failing")
-    if leaked := count_at(failing, "leaked"):
-        leak_phrase = "hollow workers left" if evidence.count("hollow.limits.forgotten_stops") >= leaked else "leaked"
+    failing, hollow = evidence.measurements.failing, evidence.measurements.hollow
+    if leaked := failing.leaked:
+        leak_phrase = "hollow workers left" if hollow.limits.get("forgotten_stops", 0) >= leaked else "leaked"
         sentence = (
-            f"Warren replaced {read(failing, 'replacements')} failing containers a minute, and {leak_phrase} "
-            f"{read(failing, 'leak_rate')} of their records a minute"
+            f"Warren replaced {shown(failing.replacements.value)} failing containers a minute, and {leak_phrase} "
+            f"{shown(failing.leak_rate.value)} of their records a minute"
         )
         yield Finding("failed-records", "problem", sentence, describe_reply_limit(failing), objective="failed-records")
-    elif failing and not failing["ended"]:
-        sentence = f"No container of the failing services ended in {read(failing, 'seconds')} s"
+    elif failing and not failing.ended:
+        sentence = f"No container of the failing services ended in {shown(failing.seconds)} s"
         yield Finding("nothing-failed", "warning", sentence, "Real workers need an image whose default command exits.")
 
 
@@ -177,7 +166,7 @@ def _leaked_records(evidence: Evidence) -> Iterator[Finding]:
 def kept_resources(evidence: Evidence) -> Iterator[Finding]:
     for resource, objective in _KEPT.items():
         if objective in evidence.missed and (usages := kept.usages(evidence.measurements, resource)):
-            leaking = [usage.manager for usage in usages if usage.retained["leaks"]] or [usages[0].manager]
+            leaking = [usage.manager for usage in usages if usage.retained.leaks] or [usages[0].manager]
             details = list(_describe_leak(evidence, resource, usages[0]))
             sentence = f"{all_of(leaking)} leaked {kept.NOUNS[resource]}"
             yield Finding(objective, "problem", sentence, " ".join(details), objective=objective, details=details)
@@ -186,33 +175,31 @@ def kept_resources(evidence: Evidence) -> Iterator[Finding]:
 def _describe_leak(evidence: Evidence, resource: str, leak: kept.ManagerRetention) -> Iterator[str]:
     manager, retained = leak
     growth = (
-        f"{manager} went from {retained['first']:,} {kept.NOUNS[resource]} before the load to "
-        f"{retained['last']:,} after it. The count rose at {retained['rises']} of {retained['intervals']} readings."
+        f"{manager} went from {retained.first:,} {kept.NOUNS[resource]} before the load to "
+        f"{retained.last:,} after it. The count rose at {retained.rises} of {retained.intervals} readings."
     )
-    if retained["new_connections"]:
-        growth += f" New connections explain {retained['last'] - retained['first'] - retained['kept']:,}."
+    if retained.new_connections:
+        growth += f" New connections explain {retained.last - retained.first - retained.kept:,}."
     yield growth
-    for site in evidence.table("sites"):
-        is_of_leak = (site["process"], site["kind"]) == (manager, resource)
-        if is_of_leak and texts_at(site, "frames") and _can_be_the_leak(cause_rules.amount(site), leak):
+    for site in evidence.measurements.sites:
+        is_of_leak = (site.process, site.kind) == (manager, resource)
+        if is_of_leak and site.frames and _can_be_the_leak(cause_rules.amount(site), leak):
             yield f"{round(cause_rules.amount(site)):,} of the goroutines are in {cause_rules.where(site)}."
             break
-    files = retained.get("most_common")
-    if files and _can_be_the_leak(files["count"], leak):
-        yield f"{files['count']:,} of the open files are {files['name']}."
+    files = retained.most_common
+    if files.count and _can_be_the_leak(files.count, leak):
+        yield f"{files.count:,} of the open files are {files.name}."
 
 
 def _can_be_the_leak(count: float, leak: kept.ManagerRetention) -> bool:
     """Return whether a group of this size can be the leak, and not a pool that started at once or before the load."""
-    smallest = leak.retained["largest_rise"] + MIN_REPEATED_RISE
-    largest = MAX_SITE_RATIO * leak.retained["kept"] + MIN_REPEATED_RISE
+    smallest = leak.retained.largest_rise + MIN_REPEATED_RISE
+    largest = MAX_SITE_RATIO * leak.retained.kept + MIN_REPEATED_RISE
     return smallest <= count <= largest
 
 
 def _per_round(resource: str) -> Check:
-    return Check(
-        lambda plan: _has_footprints(plan, 2), waived=lambda run: resource in texts_at(run, "leaks.unreported")
-    )
+    return Check(lambda plan: _has_footprints(plan, 2), waived=lambda run: resource in run.leaks.unreported)
 
 
 CHECKS = {

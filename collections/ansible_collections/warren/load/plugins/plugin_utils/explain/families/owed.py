@@ -14,12 +14,15 @@ from collections.abc import Collection, Sequence
 
 from ....module_utils.generator.timing.methods import WRITES, parse_mix
 from ....module_utils.judge import cause_evidence, causes, per_step
-from ....module_utils.judge.model import Judgement
+from ....module_utils.judge.model import Judgement, Tree
 from ....module_utils.judge.rows import ValidObjective
-from ....module_utils.records.measurement import count_at, lookup, require, rows_at, tree_at
+from ....module_utils.records.measurement import lookup, tree_at
+from ....module_utils.records.measurements.services import HoldResult
+from ....module_utils.records.measurements.tree import Measurements
+from ....module_utils.records.shapes import load
 from ....module_utils.text.units import truncate_list
 from ...plan.schedule import Schedule
-from ...results.model import Measurements, Owed, Terms
+from ...results.model import Owed, Terms
 from . import check_of
 from .planned import CALLING, PlannedCase, Readable
 
@@ -45,10 +48,10 @@ def required_objectives(
     return verdicts
 
 
-def _planned_calls(schedule: Schedule) -> Measurements:
+def _planned_calls(schedule: Schedule) -> Tree:
     """Return the RPCs that the steps will time, at the paths that they will have in the measurements."""
-    steps: Measurements = {}
-    measurements: Measurements = {"steps": steps}
+    steps: Tree = {}
+    measurements: Tree = {"steps": steps}
     for step in (step for step in schedule.steps if step["phase"] in CALLING):
         mix = parse_mix(schedule.options(step)["latency_methods"])
         steps[step["key"]] = timed = {"methods": [{"method": name, "write": name in WRITES} for name in mix]}
@@ -79,20 +82,20 @@ def _gap_without_objective(entry: Owed, measurements: Measurements) -> str:
     if "profiled" in entry:
         return _missing_profiles(entry["profiled"], measurements)
     if "churned" in entry:
-        return _missing_churn(tree_at(measurements, entry["churned"]))
+        return _missing_churn(load(HoldResult, tree_at(measurements, entry["churned"])))
     return "it was planned, but not measured"
 
 
 def _missing_profiles(groups: Sequence[Sequence[str]], measurements: Measurements) -> str:
-    profiled = {capture["process"] for capture in rows_at(measurements, "profiles.captures")}
+    profiled = {capture.process for capture in measurements.profiles.captures}
     missing = [name for group in groups if profiled.isdisjoint(group) for name in group]
     return f"warren_load_profile is set, but {truncate_list(missing, 3)} gave none" if missing else ""
 
 
-def _missing_churn(hold: Measurements) -> str:
-    if not count_at(hold, "churn.late"):
+def _missing_churn(hold: HoldResult) -> str:
+    if not (hold.churn.late and hold.duration and hold.churn.interval):
         return ""
-    cycles, planned = require(hold, "churn.cycles"), require(hold, "duration") // require(hold, "churn.interval") - 1
+    cycles, planned = hold.churn.cycles or 0, hold.duration // hold.churn.interval - 1
     if cycles >= int(MIN_CHURN * planned):
         return ""
     return f"only {cycles:.0f} of {planned:.0f} cycles ran: raise warren_load_churn_interval"
@@ -105,11 +108,16 @@ def _enforced(row: Judgement, entry: Owed, measurements: Measurements) -> Judgem
         return row | {"verdict": "not judged", "level": None, "incomplete": True, "required": True, "note": gap}
     if row["verdict"] != "not judged":
         return row | {"required": True}
+    lost_samples = "processes" in entry and measurements.resources.interrupted
+    may_be_partial = entry.get("partial") and row.get("incomplete") and not lost_samples
+    return row if may_be_partial or _is_waived(row, entry, measurements) else row | {"required": True}
+
+
+def _is_waived(row: Judgement, entry: Owed, measurements: Measurements) -> bool:
     waived = check_of(cause_evidence.objective_id(row)).waived
-    step_measurements = tree_at(measurements, f"steps.{entry['step']}") if "step" in entry else measurements
-    lost_samples = "processes" in entry and lookup(measurements, "resources.interrupted")
-    excused = (entry.get("partial") and row.get("incomplete") and not lost_samples) or waived(step_measurements)
-    return row if excused else row | {"required": True}
+    if waived is None:
+        return False
+    return waived(load(Measurements, measurements.steps.get(entry["step"], {})) if "step" in entry else measurements)
 
 
 def _gap(entry: Owed, measurements: Measurements) -> str:
@@ -117,8 +125,9 @@ def _gap(entry: Owed, measurements: Measurements) -> str:
     for path in entry.get("needs", ()):
         if lookup(measurements, path) is None:
             return f"{path} was not measured"
+    sampled = {"managers": measurements.resources.managers, "workers": measurements.resources.workers}
     for kind, count in entry.get("processes", {}).items():
-        if (sampled_count := len(rows_at(measurements, f"resources.{kind}"))) < count:
+        if (sampled_count := len(sampled[kind])) < count:
             return f"only {sampled_count} of the {count} {kind} that could be read at the start have samples"
     return ""
 

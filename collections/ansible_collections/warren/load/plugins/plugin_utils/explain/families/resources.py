@@ -7,12 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ....module_utils.records.measurement import rows_at, value_at
+from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.text.units import number
 from ...phases import phase_of
 from ...phases.hold import MIN_STEADY_SECONDS
-from ...results.model import Measurements
-from ..findings.evidence import PREMISE, Evidence, Finding, about
+from ..findings.evidence import PREMISE, Evidence, Finding, about, shown
 from .base import Check
 from .planned import PlannedCase, sampled_terms, sees_every_process
 
@@ -34,47 +33,39 @@ def _has_trend(plan: PlannedCase) -> bool:
 
 def _too_short_for_a_trend(measurements: Measurements) -> bool:
     """Return whether the steady load was too short for every process. If only some lack samples, data was lost."""
-    processes = rows_at(measurements, "resources.managers") + rows_at(measurements, "resources.workers")
-    return bool(processes) and all(value_at(row, "growth.needs") for row in processes)
+    processes = measurements.resources.nodes
+    return bool(processes) and all(row.growth.needs for row in processes)
 
 
 @about("memory")
 def memory(evidence: Evidence) -> Iterator[Finding]:
-    reasons: dict[str, str] = {}
-    for row in evidence.processes("managers", "workers"):
-        growth = row.get("growth")
-        if not isinstance(growth, dict):
-            continue
-        rate, low, high = (value_at(growth, path) for path in ("rate", "rate.low", "rate.high"))
-        if rate is None:
-            reasons.setdefault(str(growth.get("why")), str(row.get("name")))
-        elif low is not None and high is not None and low > 0.1:
+    run = evidence.measurements
+    for row in run.resources.nodes:
+        rate, low, high = row.growth.rate.value, row.growth.rate.low, row.growth.rate.high
+        if rate is not None and low is not None and high is not None and low > 0.1:
             yield Finding(
                 "memory-grows",
                 "warning" if low >= (PLATEAU if "memory-plateau" in evidence.objectives else BOUNDED) else "note",
-                f"The memory of {row.get('name')} grew by {number(rate)} MB a minute ({number(low)} to {number(high)}) "
+                f"The memory of {row.name} grew by {number(rate)} MB a minute ({number(low)} to {number(high)}) "
                 "while the load was steady",
                 "File-backed memory is not counted.",
             )
     # Suggest measuring memory growth for longer only if the run has a steady load (a latency or hold step).
-    steady_steps = {"latency", "hold"} & evidence.measurements.keys()
-    trend_required = steady_steps and {"memory-bounded", "memory-plateau"} & set(evidence.objectives)
-    if trend_required and evidence.get("resources.memory_growth") is None:
-        for reason, name in list(reasons.items())[:1]:
-            sentence = f"The memory trend of {name} is unknown: {reason}"
-            because = "To keep the load steady for longer, raise warren_load_latency_seconds or use soak.yml."
-            if evidence.get("hold"):
-                because = "To keep the load steady for longer, raise warren_load_hold."
-            yield Finding("memory-unknown", "note", sentence, because)
+    trend_required = (run.latency or run.hold) and {"memory-bounded", "memory-plateau"} & set(evidence.objectives)
+    unknown = [row for row in run.resources.nodes if row.growth and row.growth.rate.value is None]
+    if trend_required and unknown and not run.resources.memory_growth:
+        sentence = f"The memory trend of {unknown[0].name} is unknown: {unknown[0].growth.why}"
+        remedy = "raise warren_load_hold" if run.hold else "raise warren_load_latency_seconds or use soak.yml"
+        yield Finding("memory-unknown", "note", sentence, f"To keep the load steady for longer, {remedy}.")
 
 
 @about("memory", role=PREMISE)
 def mapped_files(evidence: Evidence) -> Iterator[Finding]:
     """Report a memory peak of a manager that consists mostly of mapped files, which no heap profile shows."""
     if row := evidence.manager_with_mapped_peak():
-        peak, mapped = value_at(row, "rss_peak") or 0.0, value_at(row, "mapped_at_peak") or 0.0
-        sentence = f"{number(mapped)} MB of the {number(peak)} MB peak of {row['name']} were mapped files, not heap"
-        log, database = value_at(row, "disk.raft_log"), value_at(row, "disk.database")
+        peak, mapped = shown(row.rss_peak.value), shown(row.mapped_at_peak.value)
+        sentence = f"{mapped} MB of the {peak} MB peak of {row.name} were mapped files, not heap"
+        log, database = row.disk.raft_log.value, row.disk.database.value
         because = ""
         if log and database:
             because = f"Its Raft log grew to {number(log)} MB, and its database to {number(database)} MB."
@@ -84,21 +75,19 @@ def mapped_files(evidence: Evidence) -> Iterator[Finding]:
 @about("memory")
 def measurement_memory_peak(evidence: Evidence) -> Iterator[Finding]:
     """Warn if the calls sent to measure latency or throughput may have caused the managers' memory peak."""
-    phase, peak = evidence.get("resources.peaks.manager.phase"), evidence.value("resources.manager_rss_max")
-    sends_calls = evidence.get(f"{phase}.method") or evidence.get(f"{phase}.planned")
-    if (
-        not sends_calls
-        or "manager-memory" not in evidence.missed
-        or peak is None
-        or evidence.manager_with_mapped_peak()
-    ):
+    run = evidence.measurements
+    moment, peak = run.resources.peaks.get("manager"), run.resources.manager_rss_max.value
+    if "manager-memory" not in evidence.missed or not moment or peak is None or evidence.manager_with_mapped_peak():
         return
-    rate = evidence.value("latency.rate_planned")
-    rate_text = f", at {number(rate)} calls a second of {evidence.get('latency.method')}" if rate else ""
+    sends_calls = {"latency": run.latency.method, "throughput": run.throughput.method or run.throughput.planned}
+    if not sends_calls.get(moment.phase):
+        return
+    rate = run.latency.rate_planned
+    rate_text = f", at {number(rate)} calls a second of {run.latency.method}" if rate else ""
     yield Finding(
         "measuring-was-the-load",
         "warning",
-        f"The managers' peak of {number(peak)} MB occurred during phase {phase}{rate_text}",
+        f"The managers' peak of {number(peak)} MB occurred during phase {moment.phase}{rate_text}",
         advice="The measurement calls may have caused the peak: lower warren_load_latency_rate to see how much memory "
         "the services alone need.",
     )

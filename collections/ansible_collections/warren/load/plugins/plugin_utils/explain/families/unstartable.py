@@ -10,11 +10,10 @@ from collections.abc import Iterator
 from ....module_utils.api.images import CREATION, START, UNSTARTABLE
 from ....module_utils.generator.phases.unstartable import OVERDUE
 from ....module_utils.node.containers.containerd import RUNNING, STOPPED
-from ....module_utils.records.measurement import read, text_at, texts_at
+from ....module_utils.records.measurements.containers import UnstartableContainer, UnstartableResult
 from ....module_utils.text.units import all_of, pluralize
 from ...measure.containers.start_reports import IMAGE_ONLY, NO_IMAGE
-from ...results.model import Measurements
-from ..findings.evidence import Evidence, Finding, about
+from ..findings.evidence import Evidence, Finding, about, shown
 
 OBJECTIVE = "start-failures"
 _FLAWS = {
@@ -26,61 +25,61 @@ _IN_CONTAINERD = {
     RUNNING: "ran the container",
     IMAGE_ONLY: "had the image, but no such container",
     NO_IMAGE: "did not have the image",
-    "": "could not be read",
+    None: "could not be read",
 }
 
 
 @about("containers")
 def unreported_failures(evidence: Evidence) -> Iterator[Finding]:
-    if not evidence.count("unstartable.overdue"):
+    result = evidence.measurements.unstartable
+    if not result.overdue:
         return
-    rows = evidence.table("unstartable.containers")
-    overdue = [row for row in rows if row["outcome"] == OVERDUE and row["containerd"] != RUNNING]
-    examples = {text_at(row, "fails_at"): row for row in reversed(overdue)}
-    states = " or ".join(sorted({f"`{row['state']}`" for row in overdue}))
+    overdue = [row for row in result.containers if row.outcome == OVERDUE and row.containerd != RUNNING]
+    examples = {row.fails_at: row for row in reversed(overdue)}
+    states = " or ".join(sorted({f"`{row.state}`" for row in overdue}))
     yield Finding(
         "start-failures",
         "problem",
         f"Warren still listed {pluralize(len(overdue), 'container')} as {states} after "
-        f"{evidence.read('unstartable.timeout')} s, although {'their' if overdue[1:] else 'its'} "
+        f"{shown(result.timeout)} s, although {'their' if overdue[1:] else 'its'} "
         f"{' or '.join(sorted(examples))} cannot succeed",
         objective=OBJECTIVE,
-        details=[*map(_describe, examples.values()), *_reported_text(evidence, rows)],
+        details=[*map(_describe, examples.values()), *_reported_text(result)],
     )
 
 
-def _describe(row: Measurements) -> str:
-    fails_at, node = text_at(row, "fails_at"), text_at(row, "node") or "no node"
+def _describe(row: UnstartableContainer) -> str:
+    fails_at, node = row.fails_at, row.node or "no node"
     sentences = [
         f"The image {UNSTARTABLE[fails_at]} {_FLAWS[fails_at]}.",
-        f"Warren listed {row['id']} on {node} as `{row['state']}` {read(row, 'listed_for')} s after it had appeared.",
-        f"containerd {_IN_CONTAINERD[text_at(row, 'containerd')]}.",
+        f"Warren listed {row.id} on {node} as `{row.state}` {shown(row.listed_for)} s after it had appeared.",
+        f"containerd {_IN_CONTAINERD[row.containerd]}.",
     ]
-    if errors := texts_at(row, "errors"):
-        sentences.append(f"{node} logged: {errors[0].rstrip('.')}.")
-    elif row["errors"] is not None:
+    if row.errors:
+        sentences.append(f"{node} logged: {row.errors[0].rstrip('.')}.")
+    elif row.errors is not None:
         sentences.append(f"{node} logged no reason why it did not start.")
     return " ".join(sentences)
 
 
-def _reported_text(evidence: Evidence, rows: list[Measurements]) -> Iterator[str]:
+def _reported_text(result: UnstartableResult) -> Iterator[str]:
     """Yield what Warren did report, which narrows down the bug."""
-    flawless = UNSTARTABLE.keys() - {row["fails_at"] for row in rows if row["outcome"] == OVERDUE}
-    if tested := flawless.difference(evidence.rows("unstartable.untested")):
+    flawless = UNSTARTABLE.keys() - {row.fails_at for row in result.containers if row.outcome == OVERDUE}
+    if tested := flawless.difference(result.untested):
         yield f"Containers that failed at their {all_of(sorted(tested))} were reported in time."
-    elif reported := evidence.count("unstartable.reported"):
+    elif reported := result.reported:
         yield f"Warren reported {pluralize(reported, 'other container')} in time."
 
 
 @about("containers")
 def untested_failures(evidence: Evidence) -> Iterator[Finding]:
-    rows = evidence.table("unstartable.containers")
-    for fails_at in texts_at(evidence.measurements, "unstartable.untested"):
-        example = next((row for row in rows if row["fails_at"] == fails_at), None)
+    result = evidence.measurements.unstartable
+    for fails_at in result.untested:
+        example = next((row for row in result.containers if row.fails_at == fails_at), None)
         reason = f"Warren listed no container of the image {UNSTARTABLE[fails_at]}"
         if example:
-            reason = f"containerd on {example['node']} {_IN_CONTAINERD[text_at(example, 'containerd')]}"
-        if not evidence.get("unstartable.finished"):
+            reason = f"containerd on {example.node} {_IN_CONTAINERD[example.containerd]}"
+        if not result.finished:
             reason = "the step ended early"
         sentence = f"A failure at a container's {fails_at} was not tested, because {reason}"
         yield Finding(f"untested-{fails_at}-failure", "problem", sentence)

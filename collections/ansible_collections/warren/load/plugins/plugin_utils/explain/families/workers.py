@@ -7,27 +7,35 @@ from __future__ import annotations
 
 import dataclasses
 import math
-import typing as t
 from collections.abc import Iterator
 
 from ....module_utils.api.errors import other_than_timeouts
 from ....module_utils.api.known_defects import FAILOVER, IMITATED_WORKER
 from ....module_utils.api.timers import NODE_DOWN_WITHIN
 from ....module_utils.node.faults.fault_kinds import FATAL, UNRESPONSIVE_KINDS
-from ....module_utils.records.measurement import texts_at, tree_at, value_at
 from ....module_utils.text.units import number, pluralize
 from ...display.host_names import folded
-from ..findings.evidence import REAL_WORKERS, Evidence, Finding, about, for_each_fault, format_counts
+from ..findings.evidence import (
+    REAL_WORKERS,
+    Evidence,
+    Finding,
+    about,
+    for_each_fault,
+    format_count,
+    format_counts,
+    largest_first,
+    shown,
+)
 from .base import Check
 from .examples import Example, Missed, of_node, unsettled_service
 from .planned import PlannedCase, hits, hits_sole_manager, silences
 
 
 def workers_gone(evidence: Evidence) -> Iterator[Finding]:
-    if lost := texts_at(evidence.measurements, "workers.lost_names"):
+    if lost := evidence.measurements.workers.lost_names:
         sentence = f"Warren lost {folded(lost)}: ready at the start of the run, but not at its end"
         because = ""
-        if silent := evidence.counts("workers.silent"):
+        if silent := largest_first(evidence.measurements.workers.silent):
             names, seconds = folded(list(silent)), min(silent.values())
             because = f"Warren recorded no new heartbeat of {names} for at least {seconds} s."
         yield Finding("workers-gone", "problem", sentence, because, families=["workers"], objective="workers-kept")
@@ -37,14 +45,15 @@ def workers_gone(evidence: Evidence) -> Iterator[Finding]:
 @about("workers")
 def not_back(evidence: Evidence) -> Iterator[Finding]:
     """Say how Warren listed the workers that were not back when the recovery step ended."""
-    if "workers-back" not in evidence.missed or not evidence.get("loss.returned.at_least"):
+    returned, recovery = evidence.measurements.loss.returned, evidence.measurements.recovery
+    if "workers-back" not in evidence.missed or not returned.at_least:
         return
-    statuses = {row["node"]: row["status"] for row in evidence.table("recovery.changes")}
+    statuses = {row.node: row.status for row in recovery.changes}
     unready = sum(status != "ready" for status in statuses.values())
-    if unready != evidence.count("recovery.workers") - evidence.count("recovery.ready_end"):
+    if unready != (recovery.workers or 0) - (recovery.ready_end or 0):
         return  # only the first changes are stored
-    by_status: dict[object, list[str]] = {}
-    for node, back_at in tree_at(evidence.measurements, "recovery.back").items():
+    by_status: dict[str, list[str]] = {}
+    for node, back_at in recovery.back.items():
         if back_at is None:
             by_status.setdefault(statuses.get(node, "ready"), []).append(node)
     listings = [
@@ -52,19 +61,20 @@ def not_back(evidence: Evidence) -> Iterator[Finding]:
         for status, nodes in by_status.items()
     ]
     if listings:
-        sentence = f"{evidence.read('loss.returned')} s after the fault, Warren listed {', and '.join(listings)}"
+        sentence = f"{shown(returned.value)} s after the fault, Warren listed {', and '.join(listings)}"
         yield Finding("workers-not-back", "problem", sentence, objective="workers-back")
 
 
 @about("containers", "workers", "crash")
 def heartbeats(evidence: Evidence) -> Iterator[Finding]:
+    run = evidence.measurements
     # Skip capacity searches: they overload the cluster on purpose, and have their own report of failed heartbeats.
-    if evidence.get("capacity"):
+    if run.capacity:
         return
-    silenced = any(fault["kind"] in UNRESPONSIVE_KINDS for fault in evidence.table("faults.faults"))
-    errors = evidence.counts("hollow.errors")
-    if missed := evidence.count("hollow.missed_deadlines"):
-        errors = other_than_timeouts({"errors": errors, "timeouts": evidence.get("hollow.timeouts")})
+    silenced = any(fault.kind in UNRESPONSIVE_KINDS for fault in run.faults.faults)
+    errors = largest_first(run.hollow.errors)
+    if missed := run.hollow.missed_deadlines:
+        errors = largest_first(other_than_timeouts(run.hollow))
         yield Finding(
             "heartbeats-missed",
             "note" if silenced else "problem" if evidence.missed else "warning",
@@ -90,20 +100,17 @@ def _workers_return(plan: PlannedCase) -> bool:
 
 def if_stranded(evidence: Evidence, finding: Finding) -> Finding:
     """Add why workers went down after another manager took over, if the run shows that."""
-    if not (evidence.get("failover.leader") and evidence.count("loss.down")):
+    run = evidence.measurements
+    if not (run.failover.leader and run.loss.down):
         return finding
-    if evidence.count("hollow.limits.stranded_calls"):
+    if run.hollow.limits.get("stranded_calls"):
         why = "The hollow workers did not follow the new leader"
         details = [f"{why}, because they imitate {IMITATED_WORKER}."]
         advice = FAILOVER.real_worker_advice
         return dataclasses.replace(
-            finding,
-            because=f"{details[0]} {advice}.",
-            details=details,
-            advice=advice,
-            offer=REAL_WORKERS,
+            finding, because=f"{details[0]} {advice}.", details=details, advice=advice, offer=REAL_WORKERS
         )
-    if "hollow" in evidence.marks or evidence.count("loss.ready_end"):
+    if "hollow" in evidence.marks or run.loss.ready_end:
         return finding
     return dataclasses.replace(finding, because=FAILOVER.link, defects=[FAILOVER.id])
 
@@ -112,28 +119,28 @@ def if_stranded(evidence: Evidence, finding: Finding) -> Finding:
 @about("workers")
 def lost_workers(evidence: Evidence) -> Iterator[Finding]:
     """Report the workers and containers that a fault took down."""
-    down, workers = evidence.count("loss.down"), evidence.format_count("loss.workers", "worker")
-    detection, restored = evidence.read("loss.detection"), evidence.value("loss.restored")
-    targets = evidence.rows("loss.targets")
-    names = " and ".join(map(str, targets))
-    if down and evidence.value("loss.ready_end") == 0:
-        replaced = evidence.count("loss.replaced")
+    loss, failover = evidence.measurements.loss, evidence.measurements.failover
+    down, workers = loss.down, format_count(loss.workers, "worker")
+    detection, restored = shown(loss.detection.value), loss.restored.value
+    names = " and ".join(loss.targets)
+    if down and loss.ready_end == 0:
+        replaced = loss.replaced
         recovery = f", and {replaced} were rescheduled to workers that went down as well" if replaced else ""
-        subject = {1: "the only worker", 2: "both workers"}.get(evidence.count("loss.workers"), f"all {workers}")
+        subject = {1: "the only worker", 2: "both workers"}.get(loss.workers or 0, f"all {workers}")
         sentence = (
             f"After the loss of {names} {subject} went down, the first after "
-            f"{detection} s, and none came back: {evidence.format_count('loss.missing', 'container')} did "
+            f"{detection} s, and none came back: {format_count(loss.missing, 'container')} did "
             f"not run again{recovery}"
         )
         yield if_stranded(evidence, Finding("workers-lost", "problem", sentence, objective="replicas-missing"))
-    elif down and evidence.get("failover.was"):
-        if not evidence.get("failover.imposed"):
+    elif down and failover.was:
+        if not failover.imposed:
             sentence = (
                 f"After the loss of {names}, Warren marked {down} of {workers} down, the first after {detection} s"
             )
             yield if_stranded(evidence, Finding("workers-down", "note", sentence))
     elif down:
-        single = len(targets) < 2
+        single = len(loss.targets) < 2
         recovery = f", and all {'its' if single else 'their'} replicas ran elsewhere " if restored is not None else ""
         recovery += f"after {number(restored)} s" if restored is not None else ""
         predicate = f"was marked down {detection} s after the fault"
@@ -143,11 +150,11 @@ def lost_workers(evidence: Evidence) -> Iterator[Finding]:
             )
             recovery += ", counted from the first fault" if recovery else ""
         yield Finding("workers-down", "note", f"{names} {predicate}{recovery}")
-    if (missing := evidence.count("loss.missing")) and down and evidence.count("loss.ready_end"):
-        why = evidence.get("loss.why") or "in time"
+    if (missing := loss.missing) and down and loss.ready_end:
+        why = loss.why or "in time"
         sentence = f"{pluralize(missing, 'container')} did not run again after the fault on {names} ({why})"
         yield Finding("containers-missing", "problem", sentence, objective="replicas-missing")
-    if placed := evidence.count("loss.placed_on_lost"):
+    if placed := loss.placed_on_lost:
         yield Finding(
             "placed-on-lost",
             "note",
@@ -157,8 +164,8 @@ def lost_workers(evidence: Evidence) -> Iterator[Finding]:
 
 
 def _last_back(miss: Missed) -> Example | None:
-    back_times = tree_at(miss.measurements, "recovery.back")
-    last = max(back_times, key=lambda node: t.cast("float | None", back_times[node]) or math.inf, default="")
+    back_times = miss.measurements.recovery.back
+    last = max(back_times, key=lambda node: back_times[node] or math.inf, default="")
     return Example(node=last) if last else None
 
 
@@ -170,7 +177,7 @@ CHECKS = {
     ),
     "worker-undetected": Check(_loses_worker, lambda miss: unsettled_service("recovery")(miss) or _TARGET(miss)),
     "worker-detection": Check(_loses_worker, _TARGET),
-    "replicas-restored": Check(_loses_worker, _TARGET, lambda fault: value_at(fault, "loss.touched") == 0),
+    "replicas-restored": Check(_loses_worker, _TARGET, lambda fault: fault.loss.touched == 0),
     "replicas-missing": Check(example=unsettled_service("recovery")),
     "workers-back": Check(_workers_return, _last_back),
 }

@@ -258,7 +258,7 @@ def largest_first(counts: t.Mapping[str, int]) -> dict[str, int]:
     return dict(sorted((pair for pair in counts.items() if pair[1]), key=lambda pair: (-pair[1], pair[0])))
 
 
-def format_counts(counts: dict[str, int], what: str = "") -> str:
+def format_counts(counts: t.Mapping[str, int], what: str = "") -> str:
     """Format up to three counts as a suffix such as `` (3 x no leader, 1 x timed out)``, or "" if there are none."""
     if not counts:
         return ""
