@@ -17,6 +17,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import conclude, judge
 from ansible_collections.warren.load.plugins.module_utils.judge.rows import load_rows
 from ansible_collections.warren.load.plugins.module_utils.records.measurement import lookup
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.owed import enforce
 from ansible_collections.warren.load.plugins.plugin_utils.qualify import overall_verdict, part_results
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
@@ -59,7 +61,7 @@ class ChangedPart:
             change(measurements)
         rows = [ROWS[key] for key in dict.fromkeys([*self.paths, *(entry["id"] for entry in self.owed)])]
         judged = judge(measurements, self.results["audit"], rows, scale=run["scale"], marks=run["marks"])
-        objectives = enforce(self.owed, judged["judgements"], measurements)
+        objectives = enforce(self.owed, judged["judgements"], load(Measurements, measurements))
         others = [row for row in self.results["judgement"]["objectives"] if row["id"] not in {row.id for row in rows}]
         judgement = {**conclude(objectives), "objectives": [*objectives, *others]}
         results = self.results | {"measurements": measurements, "judgement": judgement}

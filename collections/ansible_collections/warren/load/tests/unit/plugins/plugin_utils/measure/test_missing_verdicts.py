@@ -17,6 +17,8 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import conclude, judge
 from ansible_collections.warren.load.plugins.module_utils.judge.rows import load_rows
 from ansible_collections.warren.load.plugins.module_utils.records.measurement import lookup
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.owed import _gap, enforce
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 from ansible_collections.warren.load.tests.support.replayed_runs import set_value
@@ -52,7 +54,7 @@ class Stored:
     def is_green(self, measurements):
         run, rows = self.results["run"], [ROWS[name] for name in self.passed]
         judged = judge(measurements, self.results["audit"], rows, scale=run["scale"], marks=run["marks"])
-        return conclude(enforce(self.owed, judged["judgements"], measurements))["green"]
+        return conclude(enforce(self.owed, judged["judgements"], load(Measurements, measurements)))["green"]
 
 
 def remove(measurements, path):
@@ -106,7 +108,7 @@ SHORT = {"growth": {"needs": 900}}
 def test_only_an_observation_excuses_an_owed_verdict(objective, excusing, not_excusing):
     def is_required(measurements):
         judged = judge(measurements, {}, [ROWS[objective]], scale="small")["judgements"]
-        return "required" in enforce([{"id": objective, "label": ""}], judged, measurements)[0]
+        return "required" in enforce([{"id": objective, "label": ""}], judged, load(Measurements, measurements))[0]
 
     assert [is_required(measurements) for measurements in (excusing, not_excusing, {})] == [False, True, True]
 
@@ -115,7 +117,7 @@ def test_only_an_observation_excuses_an_owed_verdict(objective, excusing, not_ex
 def test_a_process_that_stopped_reporting_does_not_waive_a_trend(objective):
     measurements = {"resources": {"managers": [{"goroutines": None, "open_files": None}]}}
     judged = judge(measurements, {}, [ROWS[objective]], scale="small")["judgements"]
-    assert enforce([{"id": objective, "label": ""}], judged, measurements)[0]["required"]
+    assert enforce([{"id": objective, "label": ""}], judged, load(Measurements, measurements))[0]["required"]
 
 
 @pytest.mark.parametrize(

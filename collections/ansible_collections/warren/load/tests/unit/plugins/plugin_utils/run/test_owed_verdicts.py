@@ -11,6 +11,8 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.judge.rows import load_rows
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.profiles import Capture, Profiles
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latency_summary
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.owed import enforce
 from ansible_collections.warren.load.plugins.plugin_utils.phases.folding import FoldInput, Observations
@@ -133,7 +135,7 @@ def test_an_endpoint_owes_only_what_could_be_read_at_the_start(tmp_path, unreada
 @pytest.mark.parametrize(("profiled", "missing"), [(["m2", "w1"], ""), (["m1"], "w1"), ([], "m1, m2, w1")])
 def test_profiles_that_were_asked_for_are_owed(profiled, missing):
     entry = {"id": "profiles", "label": "Profiles", "profiled": [["m1", "m2"], ["w1"]]}
-    rows = enforce([entry], [], {"profiles": {"captures": [{"process": name} for name in profiled]}})
+    rows = enforce([entry], [], Measurements(profiles=Profiles(captures=[Capture(process=name) for name in profiled])))
     assert [row["note"] for row in rows] == [f"warren_load_profile is set, but {missing} gave none"] * bool(missing)
 
 
@@ -144,7 +146,7 @@ def test_churn_must_keep_its_pace(run, cycles, late, expected):
         tasks(stage, "localhost")
     entries = [entry for entry in tasks.run().state.plan["owed"] if entry["label"] == "Churn"]
     hold = {"duration": 3600.4, "churn": {"interval": 60.0, "cycles": cycles, "late": late}}
-    assert [row["verdict"] for row in enforce(entries, [], {"hold": hold})] == expected
+    assert [row["verdict"] for row in enforce(entries, [], Measurements(hold=hold))] == expected
 
 
 @pytest.mark.parametrize(
