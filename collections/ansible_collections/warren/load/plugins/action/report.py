@@ -14,7 +14,6 @@ from pathlib import Path
 from ansible.errors import AnsibleError
 
 from ..module_utils.node.state import state_folder
-from ..module_utils.records.step import StepRecord
 from ..module_utils.text import untrusted
 from ..module_utils.text.masking import Secrets
 from ..plugin_utils.actions.argument_specs import documented_spec
@@ -159,7 +158,7 @@ def _write_reports(document: Results, folder: Path, *, junit: bool) -> tuple[lis
     return [*files, *document["files"]], ""
 
 
-def _write_records(records: Mapping[str, StepRecord], folder: Path, secrets: Secrets) -> list[str]:
+def _write_records(records: Mapping[str, object], folder: Path, secrets: Secrets) -> list[str]:
     """Write each step's results to a separate JSON file. Return a list with the error message, or [] on success."""
     try:
         for key in filter(state_folder.NAME.fullmatch, records):

@@ -16,7 +16,6 @@ from ....module_utils.records import shapes
 from ....module_utils.records.audit import RunAudit
 from ....module_utils.records.measurements.checks import LostWorkers
 from ....module_utils.records.measurements.tree import Measurements
-from ....module_utils.records.step import StepRecord
 from ....module_utils.records.unreadable import UnreadableTally
 from ....module_utils.text.masking import NOTHING_KNOWN, Secrets
 from ...ansible_glue.shell import split_error
@@ -78,7 +77,7 @@ class ReportOptions(t.TypedDict):
     audit: RunAudit
     judgement: t.NotRequired[JudgeResult | None]
     findings: list[str]
-    records: Mapping[str, StepRecord]
+    records: t.NotRequired[Mapping[str, object]]
     files: t.NotRequired[list[str]]
     results_dir: t.NotRequired[str]
     work_dir: t.NotRequired[str | None]
