@@ -13,16 +13,6 @@ import typing as t
 
 from ....module_utils.judge import cause_evidence, cause_table, causes
 from ....module_utils.records.audit import RunAudit
-from ....module_utils.records.measurement import (
-    Measurement,
-    count_at,
-    counts_at,
-    list_at,
-    lookup,
-    read,
-    rows_at,
-    value_at,
-)
 from ....module_utils.records.measurements.processes import ProcessRow
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.shapes import load
@@ -172,29 +162,6 @@ class Evidence:
         """Say where the log of a sampled process can be read, or return "" if that is unknown."""
         return node_logs.place(self.kept_logs, row.name, row.log.place, row.host)
 
-    def get(self, path: str) -> object:
-        """Return whatever is stored at a path such as ``await.placement``, or None."""
-        return lookup(self.measurements, path)
-
-    def read(self, path: str) -> Measurement:
-        """Return the measurement at a dotted path. If it is missing, return a placeholder that prints as ``?``."""
-        return read(self.measurements, path)
-
-    def value(self, path: str) -> float | None:
-        """Return the number at a path, or None if it is missing or invalid."""
-        return value_at(self.measurements, path)
-
-    def count(self, path: str) -> int:
-        """Return the count at a dotted path, or 0 if it is missing.
-
-        Use this method for comparisons. For message text use read(), which shows a missing number as ``?``, not as 0.
-        """
-        return count_at(self.measurements, path) or 0
-
-    def format_count(self, path: str, thing: str, things: str = "") -> str:
-        """Format the count at a path with its noun: ``1 poll``, ``3 polls``, or ``? polls`` if it is missing."""
-        return format_count(count_at(self.measurements, path), thing, things)
-
     @property
     def clock_factor(self) -> float:
         """The factor by which the simulator's timers ran faster than Warren's."""
@@ -204,14 +171,6 @@ class Evidence:
     def scheduler_period(self) -> float | None:
         """The scheduler's period in seconds, if this run measured it."""
         return self.measurements.latency.probes.scheduler_period.value
-
-    def rows(self, path: str) -> list[object]:
-        """Return the list at a dotted path in the measurements, or [] if there is none."""
-        return list_at(self.measurements, path)
-
-    def table(self, path: str) -> list[dict[str, object]]:
-        """Return the table (a list of dictionaries) at a dotted path in the measurements."""
-        return rows_at(self.measurements, path)
 
     def processes(self, *kinds: str) -> list[ProcessRow]:
         """Return the rows of the sampled processes of the given kinds, or of all kinds."""
@@ -228,7 +187,7 @@ class Evidence:
 
     def stuck_on_workers(self) -> bool:
         """Return whether most containers that missed the wait's deadline were placed early, but not started."""
-        return cause_evidence.stuck_on_workers(self.causes.measurements)
+        return cause_evidence.stuck_on_workers(self.measurements)
 
     def explained_by(self, cause: str, facts: t.Mapping[str, object] | None = None) -> list[cause_evidence.Miss]:
         """Return the failed and undecided objectives that a cause in the table explains."""
@@ -237,10 +196,6 @@ class Evidence:
     def timed_methods(self) -> set[str]:
         """Return the RPCs that the latency and throughput steps timed."""
         return {*self.measurements.latency.mix, *self.measurements.throughput.mix}
-
-    def counts(self, path: str) -> dict[str, int]:
-        """Return the non-zero entries of the ``{text: count}`` dictionary at a path, largest count first."""
-        return largest_first(counts_at(self.measurements, path))
 
 
 def shown(value: float | None) -> str:
