@@ -69,6 +69,8 @@ from ansible import constants, context
 from ansible.plugins.callback import CallbackBase
 
 from ..module_utils.files import write_whole
+from ..module_utils.records import shapes
+from ..module_utils.records.measurements.start import StartCrashRow
 from ..module_utils.text import untrusted
 from ..plugin_utils.actions.delegation import host_of
 from ..plugin_utils.ansible_glue import ansible_compat, shell
@@ -517,6 +519,6 @@ def _message(data: t.Mapping[str, t.Any]) -> str:
 def _details(data: t.Mapping[str, t.Any]) -> str:
     """Return a failed task's crash, or its message, output and log tail. Other result keys may be unsafe to show."""
     if (crash := data.get("_crash")) and crash["stack"]:
-        return start_crashes.text(crash)[:_MAX_TEXT_LENGTH]
+        return start_crashes.text(shapes.load(StartCrashRow, crash))[:_MAX_TEXT_LENGTH]
     parts = [f"{key}:\n{data[key]}" for key in ("msg", "stdout", "stderr", "log_tail") if data.get(key)]
     return "\n\n".join(parts)[:_MAX_TEXT_LENGTH]

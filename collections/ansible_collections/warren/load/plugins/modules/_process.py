@@ -169,6 +169,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.node import symptoms
 from ..module_utils.node.processes import identity, start_crash, supervision
 from ..module_utils.node.state import state_folder
+from ..module_utils.records.measurements.start import StartCrashRow
 
 ARGUMENTS: dict[str, dict[str, object]] = {
     "name": {"type": "str", "required": True},
@@ -256,7 +257,7 @@ class _Result(t.TypedDict, total=False):
     pid: int
     labels: dict[str, str]
     ready_seconds: float
-    _crash: start_crash.StartCrash
+    _crash: StartCrashRow
     _log_tail: list[str]
 
 
@@ -352,7 +353,7 @@ def stop(params: _Params, check_mode: bool) -> _Result:
     return {**result, "running": False}
 
 
-def _find_crash(params: _Params) -> start_crash.StartCrash | None:
+def _find_crash(params: _Params) -> StartCrashRow | None:
     log_file = params["log_file"]
     return supervision.find_crash(params["name"], params["pid_file"], log_file) if log_file else None
 

@@ -20,9 +20,9 @@ from urllib.parse import quote, unquote
 from ansible import constants
 
 from ...module_utils.files import write_whole
-from ...module_utils.node.processes.start_crash import StartCrash
 from ...module_utils.node.symptoms import Symptom
 from ...module_utils.records.host_report import HostReport
+from ...module_utils.records.measurements.start import StartCrashRow
 from ..display.columns import Line
 from ..measure.bed_failures import LostHost
 from ..plan.selection import PreparedScenario
@@ -290,7 +290,7 @@ class RunState:
         self.firewalls = FileMapping[Result](self.folder / Lifetime.CHECK / "firewalls")  # by manager's host
         self.knocks = FileMapping[dict[str, list[str]]](self.folder / Lifetime.CHECK / "knocks")  # see knocks.send()
         self.missing_workers = FileMapping[MissingWorker](self.folder / Lifetime.CHECK / "missing-workers")
-        self.start_crashes = FileMapping[StartCrash](self.folder / Lifetime.CHECK / "start-crashes")  # by node
+        self.start_crashes = FileMapping[StartCrashRow](self.folder / Lifetime.CHECK / "start-crashes")  # by node
         self.failed_starts = FileMapping[FailedStart](self.folder / Lifetime.CHECK / "failed-starts")
         self.failed_joins = FileMapping[bool](self.folder / Lifetime.CHECK / "failed-joins")  # by manager
         self.container_trials = FileMapping[Trial](self.folder / Lifetime.CHECK / "container-trials")  # by host

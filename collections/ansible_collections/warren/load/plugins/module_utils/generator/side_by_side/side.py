@@ -30,7 +30,8 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from ...api.lean_client import LeanClient
-    from ...node.processes.start_crash import StartAttempts, StartCrash
+    from ...node.processes.start_crash import StartAttempts
+    from ...records.measurements.start import StartCrashRow
     from ...records.messages import ServiceRecord
     from .spec import SideSpec, Start, Tree
 
@@ -59,7 +60,7 @@ class Side:
         self.services: list[ServiceRecord] = []
         self.files: dict[str, bytes] = {}  # by their path in a run's folder
         self._start_counts: StartAttempts = {"attempts": 0, "known_panics": 0}
-        self._crash: StartCrash | None = None
+        self._crash: StartCrashRow | None = None
         memory.mkdir()
         self.reporter = Reporter(memory, "create", None)
         self._network, self._sampler_folder = network, f"{spec['folder']}/sampler"

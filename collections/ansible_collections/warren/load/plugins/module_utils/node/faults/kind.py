@@ -11,7 +11,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import NamedTuple, TypedDict
 
-from ..processes.start_crash import StartCrash
+from ...records.measurements.start import StartCrashRow
 
 
 class InjectionPlan(TypedDict, total=False):
@@ -68,7 +68,7 @@ class FaultEvidence(TypedDict, total=False):
     started: bool  # whether the command was run again
     final: bool  # whether it was planned that the manager stays down
     start_up: float  # the seconds for which the new process was awaited, which are not part of the fault
-    crash: StartCrash  # how the new process exited before it listened
+    crash: StartCrashRow  # how the new process exited before it listened
 
 
 @dataclass(frozen=True)

@@ -29,26 +29,6 @@ _NOT_THE_LEADER = re.compile(r"not (the )?leader", re.IGNORECASE)
 _OTHER_STEP = ("\u2713 ", "  - ", "Warning: ")  # how v1.6.0 begins its reports of the earlier steps
 
 
-class _Place(TypedDict, total=False):
-    host: str
-    full_disk: bool
-    log: str
-
-
-class StartCrash(_Place):
-    """A node's exit at start-up.
-
-    ``code`` is negative for a signal, and None if nobody saw it. ``stack`` has Go's message and then the frames,
-    innermost first; it is empty if Go printed none. ``known`` is true for the defect `start-panic`.
-    """
-
-    node: str
-    code: int | None
-    stack: list[str]
-    last_lines: list[str]
-    known: bool
-
-
 class StartAttempts(TypedDict):
     attempts: int
     known_panics: int

@@ -17,6 +17,8 @@ import time
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass, field, replace
 
+from ...records.measurements.start import StartCrashRow
+from ...records.record import ABSENT
 from ...text import untrusted
 from ...text.masking import masked, masked_end
 from ..state import state_folder
@@ -47,7 +49,7 @@ class SupervisionError(Exception):
     ``crash`` is set if the program exited by itself.
     """
 
-    crash: start_crash.StartCrash | None = None
+    crash: StartCrashRow | None = None
     timeout = ""  # if the program ran but did not get ready, a sentence that says only that
 
     def __init__(self, message: str, log_tail: list[str] | None = None, returncode: int | None = None) -> None:
@@ -58,7 +60,7 @@ class SupervisionError(Exception):
     def with_last_words(self) -> str:
         """Return the message, and the line of the log that most likely says why: a crash's first, or else the last."""
         non_blank = [line.strip() for line in self.log_tail if line.strip()]
-        log_lines = (self.crash and self.crash["stack"]) or non_blank[-1:]
+        log_lines = (self.crash and self.crash.stack) or non_blank[-1:]
         return f"{self} Its log says: {log_lines[0][:MAX_QUOTED].rstrip('.')}." if log_lines else str(self)
 
 
@@ -209,8 +211,8 @@ def start_retrying(
             if not error.crash:
                 raise
             starts["attempts"] += 1
-            starts["known_panics"] += error.crash["known"]
-            if not error.crash["known"] or starts["attempts"] > retries:
+            starts["known_panics"] += error.crash.known
+            if not error.crash.known or starts["attempts"] > retries:
                 raise
         else:
             starts["attempts"] += 1
@@ -268,37 +270,30 @@ def _start_on_new_disk(program: SupervisedProgram) -> tuple[PidRecord, float]:
     return started
 
 
-def find_crash(name: str, pid_file: str, log_file: str) -> start_crash.StartCrash | None:
+def find_crash(name: str, pid_file: str, log_file: str) -> StartCrashRow | None:
     """Describe the exit of a program that had started, or return None if it runs or was stopped."""
     record = read_record(pid_file)
     return _crash(name, log_file, None) if record and not record.is_running else None
 
 
-def _crash(name: str, log_file: str, code: int | None) -> start_crash.StartCrash:
+def _crash(name: str, log_file: str, code: int | None) -> StartCrashRow:
     stack = start_crash.stack(_log_end(log_file, CRASH_BYTES))
     last_lines = [] if stack else [line for line in log_tail(log_file) if line.strip()][-3:]
     stack, last_lines = ([masked(line)[:MAX_QUOTED] for line in lines] for lines in (stack, last_lines))
-    crash: start_crash.StartCrash = {
-        "node": name,
-        "code": code,
-        "stack": stack,
-        "last_lines": last_lines,
-        "known": False,
-    }
-    if state_folder.is_disk_full(os.path.dirname(log_file)):
-        crash["full_disk"] = True
-    crash["log"] = log_file
-    return crash
+    full_disk = state_folder.is_disk_full(os.path.dirname(log_file)) or ABSENT
+    return StartCrashRow(
+        node=name, code=code, stack=stack, last_lines=last_lines, known=False, full_disk=full_disk, log=log_file
+    )
 
 
 def _exit_error(program: SupervisedProgram, message: str, code: int | None) -> SupervisionError:
     error = SupervisionError(message, log_tail(program.log_file), code)
     # A port that was taken after our check is not the program's fault.
     crash, log = _crash(program.name, program.log_file, code), _log_end(program.log_file, CRASH_BYTES)
-    if code is not None and (crash["stack"] or code < 0 or not _PORT_TAKEN.search(log)):
+    if code is not None and (crash.stack or code < 0 or not _PORT_TAKEN.search(log)):
         has_token = program.ready_pattern and re.search(program.ready_pattern, log)
         is_known = start_crash.is_known_exit(log) if code == 1 else start_crash.is_known_panic(log)
-        crash["known"] = "init" in program.argv and not has_token and is_known
+        crash.known = "init" in program.argv and not has_token and is_known
         error.crash = crash
     return error
 

@@ -19,13 +19,8 @@ from ....module_utils.generator.engine.answers import Answers
 from ....module_utils.node.sampler import counters
 from ....module_utils.records.figures import Figure
 from ....module_utils.records.measurements.calls import LatencyResult
-from ....module_utils.records.measurements.processes import (
-    ProcessRow,
-)
-from ....module_utils.records.measurements.resources import (
-    Cost,
-)
-from ....module_utils.records.shapes import load
+from ....module_utils.records.measurements.processes import ProcessRow
+from ....module_utils.records.measurements.resources import Cost
 from ....module_utils.stats.summaries import number
 
 Span = tuple[float, float]
@@ -61,7 +56,6 @@ def cost_per_call(
     ``uncertainties`` are those of the hosts' clocks. A metric that cannot be computed has the value None, and the
     reason is stored in ``unknown``. ``manager_cpu`` is the same CPU time in percent of a core.
     """
-    steps = [load(LatencyResult, step) for step in steps]
     # No replies are recorded if no calls were made, the step was killed, or an older release wrote the results.
     if not any("answers" in step for step in steps):
         return Cost()

@@ -13,13 +13,8 @@ from collections.abc import Mapping
 
 from ....module_utils.api.timers import NODE_DOWN_AFTER
 from ....module_utils.records.measurement import require, rows_at, text_at, tree_at, value_at
-from ....module_utils.records.measurements.processes import (
-    ProcessRow,
-)
-from ....module_utils.records.measurements.resources import (
-    Resources,
-    SmallHost,
-)
+from ....module_utils.records.measurements.processes import ProcessRow
+from ....module_utils.records.measurements.resources import Resources, SmallHost
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.shapes import load
 from ....module_utils.stats.starvation import describe_wait, is_starved
@@ -60,7 +55,6 @@ def mark_cpu_shortages(
     ``uncertainties`` are those of the hosts' clocks. Any phase or step may say that it did not finish, also a user's,
     so they are read by their keys.
     """
-    measurements = Measurements(**measurements)  # type: ignore[arg-type]
     waits = cpu_waits.process_waits([*resources.managers, *resources.others], uncertainties)
 
     def mark(phase: object, measured_by: object) -> object:
@@ -86,7 +80,6 @@ def shortages_by_phase(measurements: Measurements) -> dict[str, str]:
 
     The evidence is the text that mark_cpu_shortages() stored under ``cpu_shortage``.
     """
-    measurements = Measurements(**measurements)  # type: ignore[arg-type]
     phases = {**measurements, **measurements.steps}
     return {
         name: str(phase["cpu_shortage"])

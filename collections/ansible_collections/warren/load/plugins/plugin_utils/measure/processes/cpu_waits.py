@@ -22,13 +22,10 @@ from collections.abc import Mapping, Sequence
 
 from ....module_utils.generator.timing.methods import WRITES
 from ....module_utils.records.figures import Figure
-from ....module_utils.records.measurement import require, rows_at, text_at, texts_at, tree_at, value_at
-from ....module_utils.records.measurements.processes import (
-    ProcessRow,
-)
-from ....module_utils.records.measurements.resources import (
-    Resources,
-)
+from ....module_utils.records.measurement import text_at, texts_at, tree_at, value_at
+from ....module_utils.records.measurements.calls import SlowCall, SlowSpan
+from ....module_utils.records.measurements.processes import ProcessRow
+from ....module_utils.records.measurements.resources import Resources
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.record import ABSENT
 from ....module_utils.records.shapes import load
@@ -49,12 +46,12 @@ SLACK = 0.05  # seconds by which clocks may differ beyond their measured uncerta
 Span = tuple[float, float]
 
 
-class SlowPeriod(t.TypedDict):
+class SlowPeriod(t.NamedTuple):
     """A period in Unix seconds during which calls were slow."""
 
     start: float
     end: float
-    calls: t.NotRequired[int]
+    calls: int = 1
 
 
 class _Context(t.TypedDict, total=False):
@@ -83,8 +80,8 @@ class Waits:
         return self._has_time(self._idle_times, span)
 
     def _has_time(self, times: Sequence[float], span: SlowPeriod) -> bool:
-        first_index = bisect.bisect_left(times, span["start"] + self._slack)
-        return first_index < bisect.bisect_right(times, span["end"] - self._slack)
+        first_index = bisect.bisect_left(times, span.start + self._slack)
+        return first_index < bisect.bisect_right(times, span.end - self._slack)
 
     def _sample_indexes(self, start: float, end: float) -> range:
         """Return the indexes of the samples that overlap a period. Sample i spans timestamps i and i + 1."""
@@ -114,7 +111,7 @@ class Waits:
 
         ``spans`` are the periods of the slow calls. The rest of ``window`` provides the baseline of normal waiting.
         """
-        span_indexes = [self._sample_indexes(span["start"], span["end"]) for span in spans]
+        span_indexes = [self._sample_indexes(span.start, span.end) for span in spans]
         if not spans or not all(span_indexes):
             return None
         samples, slow_indexes = self._sample_indexes(*window), {index for indexes in span_indexes for index in indexes}
@@ -131,9 +128,9 @@ class Waits:
             share = waited / elapsed
             if baseline is not None:
                 # Express the excess wait as a fraction of the call's duration, excluding the baseline wait.
-                length = max(span["end"] - span["start"], 1e-3) * max(MIN_HEADROOM, 1 - baseline)
+                length = max(span.end - span.start, 1e-3) * max(MIN_HEADROOM, 1 - baseline)
                 share = (waited - baseline * elapsed) / length
-            shares += [0.0 if self._was_idle(span) else share] * span.get("calls", 1)
+            shares += [0.0 if self._was_idle(span) else share] * span.calls
         return float(statistics.median_low(shares))
 
     def steady_wait_fraction(self, window: Span, spans: Sequence[SlowPeriod]) -> float:
@@ -142,19 +139,18 @@ class Waits:
         idle = [self._was_idle(span) for span in spans if self._was_idle(span) or self._has_time(self._times, span)]
         if not spans or (idle and 2 * sum(idle) >= len(idle)):
             return 0.0
-        during_calls = statistics.median_low(self.mean((span["start"], span["end"])) or 0.0 for span in spans)
+        during_calls = statistics.median_low(self.mean((span.start, span.end)) or 0.0 for span in spans)
         share = min(during_calls, self.mean(window) or 0.0)
         return min(share, MAX_STEADY) if share >= MIN_STEADY else 0.0
 
 
 def manager_waits(resources: Resources, uncertainties: Mapping[str, float]) -> dict[str, Waits]:
     """Return each sampled manager's CPU waits, by name. ``uncertainties`` are those of the hosts' clocks."""
-    return process_waits(load(Resources, resources).managers, uncertainties)
+    return process_waits(resources.managers, uncertainties)
 
 
 def process_waits(rows: Sequence[ProcessRow], uncertainties: Mapping[str, float]) -> dict[str, Waits]:
     """Return each process's CPU waits, by name. Processes without a ``cpu_wait`` series are skipped."""
-    rows = [load(ProcessRow, row) for row in rows]
     return {row.name: Waits(row.cpu_wait, uncertainties.get(row.host, 0.0)) for row in rows if row.cpu_wait}
 
 
@@ -166,7 +162,6 @@ def with_starved_fractions(measurements: Measurements, waits: Mapping[str, Waits
     """
     if not waits:
         return measurements
-    measurements = Measurements(**measurements)  # type: ignore[arg-type]
     marker = _Marker(waits, measurements.create.first_sent, busy)
     marked = load(Measurements, marker.marked_tree(measurements, {}))
     marker.mark_scheduling_latency(marked)
@@ -241,9 +236,9 @@ def _probe_create_wait_fraction(measurements: Measurements, waits: Mapping[str, 
     latency = measurements.latency
     create_time, read_time = latency.probes.create_time.mean.value, latency.service_time.mean.value
     is_of_probes = measurements.create.overall_rate.coverage == "probe services"
-    if not (create_time and read_time and is_of_probes) or latency.ended is None:
+    if not (create_time and read_time and is_of_probes) or latency.started is None or latency.ended is None:
         return None
-    window = require(latency.started), latency.ended
+    window = latency.started, latency.ended
     shares = {name: series.mean(window) or 0.0 for name, series in waits.items()}
     if (manager := latency.manager) in shares:
         shares[manager] = min(shares[manager], READS_PER_CREATE * read_time / create_time)
@@ -263,7 +258,7 @@ def _max_scheduler_work(measurements: Measurements) -> float | None:
     Return None if no probe services or scheduler passes were measured.
     """
     await_step = measurements.await_
-    longest_pass = max((require(tick.duration) for tick in await_step.scheduler.rows), default=None)
+    longest_pass = max((tick.duration for tick in await_step.scheduler.rows if tick.duration is not None), default=None)
     if longest_pass is None or not await_step.overall_scheduling_latency:
         return None
     return 4 * longest_pass + (measurements.latency.response_time.max.value or 0.0) / 1e3
@@ -277,14 +272,15 @@ def _child_context(context: _Context, node: Mapping[str, object], first_sent: fl
     candidate_windows = [(value_at(node, start), value_at(node, end)) for start, end in WINDOWS]
     candidate_windows.append((first_sent, value_at(node, "last_running")))
     window = next(((start, end) for start, end in candidate_windows if start is not None and end is not None), None)
-    spans = t.cast("list[SlowPeriod]", rows_at(node, "slow_spans")) or [
-        {"start": require(call, "due"), "end": require(call, "due") + require(call, "waited") / 1e3}
-        for call in rows_at(node, "slowest")
+    spans = [
+        SlowPeriod(span.start, span.end, span.calls) for span in load(list[SlowSpan], node.get("slow_spans") or [])
     ]
+    slowest = load(list[SlowCall], node.get("slowest") or [])
+    spans = spans or [SlowPeriod(call.due, call.due + call.waited / 1e3) for call in slowest]
     child: _Context = {"window": window} if window else context.copy()
     if spans:
         child["spans"] = spans
-        child.setdefault("window", (min(span["start"] for span in spans), max(span["end"] for span in spans)))
+        child.setdefault("window", (min(span.start for span in spans), max(span.end for span in spans)))
     # A write also waits for the followers, so if the calls include writes, count the CPU waits of all managers.
     if "mix" in node:
         has_writes = any(name in WRITES for name in (*tree_at(node, "mix"), *texts_at(node, "mix")))

@@ -12,12 +12,9 @@ import typing as t
 from ....module_utils.api.schema import METHODS
 from ....module_utils.api.timers import HEARTBEAT
 from ....module_utils.node.sampler import counters
-from ....module_utils.records.measurement import value_of
 from ....module_utils.records.measurements.calls import LatencyResult
 from ....module_utils.records.measurements.checks import HeartbeatCommits
-from ....module_utils.records.measurements.resources import (
-    Resources,
-)
+from ....module_utils.records.measurements.resources import Resources
 from ....module_utils.records.measurements.services import AwaitResult, HoldResult
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.shapes import load
@@ -43,17 +40,13 @@ def while_steady(
     ``reports`` is how often a container was reported unchanged, and ``commits`` what the leader committed meanwhile.
     Our writes and the nodes' own records explain about ``others`` of those, and at most ``others_most``.
     """
-    measurements = Measurements(**measurements)  # type: ignore[arg-type]
     await_step = AwaitResult()
     for phase, record in steps:
         if phase not in STEADY_PHASES:
             await_step = load(AwaitResult, record.measurements or {}) if phase == "await" else AwaitResult()
             continue
-        step: LatencyResult | HoldResult = (
-            load(HoldResult, record.measurements or {})
-            if phase == "hold"
-            else load(LatencyResult, record.measurements or {})
-        )
+        kind: type[HoldResult | LatencyResult] = HoldResult if phase == "hold" else LatencyResult
+        step = load(kind, record.measurements or {})
         if isinstance(step, HoldResult) and step.churn:
             continue  # its purges make commits, and keep hollow workers from reporting
         if await_step.settled and (leader_counts := _leader_commits(step.started or 0.0, step.ended or 0.0, resources)):
@@ -75,7 +68,6 @@ def while_steady(
 
 def failed_heartbeat_share(measurements: Measurements) -> float:
     """Return the share of the heartbeats that failed. Real workers log only those, so their total is an estimate."""
-    measurements = Measurements(**measurements)  # type: ignore[arg-type]
     real_failures = [row.log.heartbeats_failed or 0 for row in worker_rows(measurements.resources)]
     seconds = max((row.duration.value or 0.0 for row in measurements.resources.sampler), default=0.0)
     failed = sum(real_failures) + measurements.hollow.heartbeats.get("failed", 0)
@@ -114,7 +106,5 @@ def _call_count(record: StepRecord, method: str) -> int:
 
 def _new_containers(record: StepRecord, measurements: Measurements) -> int:
     """Return how many containers may have been created during a step: those of probe services, and replacements."""
-    replacements = (value_of(measurements.failing.ended) or 0) + (
-        value_of(measurements.invariants.containers_changed) or 0
-    )
+    replacements = (measurements.failing.ended or 0) + (measurements.invariants.containers_changed.value or 0)
     return _call_count(record, "CreateService") + int(replacements)

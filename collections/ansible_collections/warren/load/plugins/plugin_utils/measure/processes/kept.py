@@ -12,13 +12,8 @@ import typing as t
 
 from ....module_utils.node.sampler.retention import GOROUTINES, OPEN_FILES
 from ....module_utils.records.figures import Figure
-from ....module_utils.records.measurements.processes import (
-    ProcessRow,
-    Retained,
-)
-from ....module_utils.records.measurements.resources import (
-    Kept,
-)
+from ....module_utils.records.measurements.processes import ProcessRow, Retained
+from ....module_utils.records.measurements.resources import Kept
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.record import ABSENT
 
@@ -38,7 +33,6 @@ class ManagerRetention(t.NamedTuple):
 
 def kept_metrics(measurements: Measurements) -> Kept:
     """Return what the worst manager leaked of each resource. A leak counts, whatever else the run could not count."""
-    measurements = Measurements(**measurements)  # type: ignore[arg-type]
     return Kept(goroutines=_leaked(measurements, GOROUTINES), open_files=_leaked(measurements, OPEN_FILES))
 
 
@@ -51,7 +45,6 @@ def _leaked(measurements: Measurements, resource: str) -> Figure:
 
 
 def managers(measurements: Measurements) -> list[ProcessRow]:
-    measurements = Measurements(**measurements)  # type: ignore[arg-type]
     return [row for row in measurements.resources.managers if not row.hybrid]
 
 

@@ -25,18 +25,10 @@ from itertools import chain, pairwise
 from ....module_utils.node.inspection.footprint import PROFILE_LABELS
 from ....module_utils.records.figures import Figure
 from ....module_utils.records.measurement import require
-from ....module_utils.records.measurements.resources import (
-    GoroutineStack,
-    Held,
-    Leaks,
-    LeftRecords,
-)
+from ....module_utils.records.measurements.resources import GoroutineStack, Held, Leaks, LeftRecords
 from ....module_utils.records.measurements.services import SettleResult
 from ....module_utils.records.record import ABSENT, NULL
-from ....module_utils.records.sampling import (
-    Footprint,
-    ProcessFootprint,
-)
+from ....module_utils.records.sampling import Footprint, ProcessFootprint
 from ....module_utils.stats.slopes import quantile, slope
 from ....module_utils.stats.summaries import number
 from ....module_utils.text.host_trouble import by_reason
@@ -238,7 +230,7 @@ def _growth_rows(processes: t.Mapping[Process, list[tuple[int, ProcessFootprint]
         services = fitted_points[-1][0] - fitted_points[0][0]
         if resource.name in COUNTED:
             figure = _exact_per_service(series[-1][1] - series[0][1], series[-1][0] - series[0][0], resource.unit)
-            trend = "grows" if require(figure) > 0 else ""
+            trend = "grows" if series[-1][1] > series[0][1] else ""
         else:
             rise, low, high = _slope(fitted_points)
             figure = number(rise, resource.unit, services, low, high)
@@ -259,11 +251,8 @@ def _growth_rows(processes: t.Mapping[Process, list[tuple[int, ProcessFootprint]
 
 
 def _points(readings: list[tuple[int, ProcessFootprint]], resource: ResourceKind) -> Points:
-    return [
-        (total, require(row[resource.name]) / resource.size)
-        for total, row in readings
-        if row.get(resource.name) is not None
-    ]
+    amounts = ((total, row.get(resource.name)) for total, row in readings)
+    return [(total, amount / resource.size) for total, amount in amounts if isinstance(amount, (int, float))]
 
 
 def _slope(points: Points, confidence: float = 0.95, grain: float = 0.0) -> tuple[float, float | None, float | None]:
@@ -337,7 +326,7 @@ def _largest_growth(rows: list[Held]) -> Figure | None:
         unit=figures[0].unit,
         low=max(lows),
         high=max(highs) if len(highs) == len(figures) else None,
-        n=min(int(require(figure.n)) for figure in figures),
+        n=min((figure.n for figure in figures if figure.n is not None), default=None),
     )
 
 

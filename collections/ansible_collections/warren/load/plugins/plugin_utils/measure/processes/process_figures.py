@@ -13,19 +13,10 @@ from ....module_utils.node.sampler.sampler import FILES, LOG_SOURCE
 from ....module_utils.records.audit import Disturbance
 from ....module_utils.records.figures import Figure
 from ....module_utils.records.measurement import require
-from ....module_utils.records.measurements.processes import (
-    ProcessRow,
-    SamplerRow,
-)
-from ....module_utils.records.measurements.resources import (
-    Resources,
-)
+from ....module_utils.records.measurements.processes import ProcessRow, SamplerRow
+from ....module_utils.records.measurements.resources import Resources
 from ....module_utils.records.record import ABSENT, NULL
-from ....module_utils.records.sampling import (
-    SamplerResult,
-    WatchedProcess,
-)
-from ....module_utils.records.shapes import load
+from ....module_utils.records.sampling import SamplerResult, WatchedProcess
 from ....module_utils.records.unreadable import Unreadable
 from ....module_utils.stats import starvation
 from ....module_utils.text.host_trouble import by_reason
@@ -100,7 +91,6 @@ def merge_sampler_results(
     clock, to within ``uncertainty`` seconds.
     Each maximum and count is annotated with its coverage: the processes and the part of the load that were sampled.
     """
-    results = [load(SamplerResult, result) for result in results]
     host_results = [result for result in results if not result.skipped]
     if not host_results:
         return Resources()
@@ -204,7 +194,6 @@ def _count_rates(
 
 def worker_rows(resources: Resources) -> list[ProcessRow]:
     """Return the processes that run containers: the workers and the hybrid managers."""
-    resources = load(Resources, resources)
     return [*resources.workers, *(row for row in resources.managers if row.hybrid)]
 
 
@@ -244,7 +233,7 @@ def _affected_data(gap: Unreadable, row: ProcessRow) -> str:
 
 def largest(rows: t.Sequence[ProcessRow]) -> ProcessRow:
     """Return the process with the highest peak RSS."""
-    return max(rows, key=lambda row: require(row.rss_peak))
+    return max(rows, key=lambda row: row.rss_peak.value or 0.0)
 
 
 def _highest_memory_peak(rows: t.Sequence[ProcessRow], expected: int, kind: str, share: float | None) -> Figure:
@@ -267,11 +256,11 @@ def _coverage(sampled_count: int, expected: int, noun: str, share: float | None)
 def _sampled_fraction(samplers: list[SamplerRow], span: t.Sequence[float | None], slack: float) -> float | None:
     """Return the fraction of the load's duration during which all samplers ran, or None if that is unknown."""
     begin, end = span
-    spans = [(row.began, require(row.ended)) for row in samplers if row.began is not None]
+    spans = [(row.began, row.ended) for row in samplers if row.began is not None and row.ended is not None]
     if begin is None or not spans:
         return None
     # If the load has no end time (its services were never deleted), expect samples until the results were collected.
-    collection_times = [require(row.ended) + row.missed for row in samplers if row.missed]
+    collection_times = [row.ended + row.missed for row in samplers if row.ended and row.missed]
     until = end if end is not None else max([begin, *collection_times])
     last_start, first_end = max(began for began, _ended in spans), min(ended for _began, ended in spans)
     if last_start <= begin + slack and first_end >= until - slack:
@@ -303,11 +292,11 @@ def _highest_growth_rate(rates: Rates) -> Figure | None:
         return None
     highs = [rate.high for rate in known_rates if rate.high is not None]
     return Figure(
-        value=max(map(require, known_rates)),
+        value=max((rate.value for rate in known_rates if rate.value is not None), default=None),
         unit=known_rates[0].unit,
         low=low,
         high=max(highs) if len(highs) == len(rates) else None,
-        n=min(int(require(rate.n)) for rate in known_rates),
+        n=min((rate.n for rate in known_rates if rate.n is not None), default=None),
     )
 
 

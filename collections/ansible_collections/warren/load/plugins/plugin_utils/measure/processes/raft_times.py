@@ -10,10 +10,7 @@ from itertools import pairwise
 
 from ....module_utils.api.timers import HEARTBEAT
 from ....module_utils.node.sampler import counters
-from ....module_utils.records.measurements.processes import (
-    ProcessRow,
-)
-from ....module_utils.records.shapes import load
+from ....module_utils.records.measurements.processes import ProcessRow
 
 COMMIT = "warren_raft_commit_duration_seconds"  # time from starting a write to applying it, with queueing
 APPLY = "warren_raft_apply_duration_seconds"  # the time to write one entry to the database
@@ -34,7 +31,6 @@ def histogram_mean_ms(manager: ProcessRow, histogram: str) -> float | None:
 
     Return None if the histogram is missing or the manager restarted.
     """
-    manager = load(ProcessRow, manager)
     increases = []
     for part in ("sum", "count"):
         series = manager.metrics.get(f"{histogram}_{part}")

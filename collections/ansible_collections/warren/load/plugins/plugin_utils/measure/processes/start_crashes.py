@@ -9,9 +9,7 @@ from collections.abc import Sequence
 
 from ....module_utils.node.faults.fault_kinds import FATAL
 from ....module_utils.records.figures import Figure
-from ....module_utils.records.measurements.resources import (
-    Resources,
-)
+from ....module_utils.records.measurements.resources import Resources
 from ....module_utils.records.measurements.start import StartCrashRow
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.record import ABSENT
@@ -23,15 +21,8 @@ from ..faults.fault_exits import own_exits
 FINDING = "start-crash"
 
 
-def recorded(measurements: Measurements) -> list[StartCrashRow]:
-    measurements = Measurements(**measurements)  # type: ignore[arg-type]
-    return [load(StartCrashRow, crash) for crash in measurements.start_crashes]
-
-
 def counted(measurements: Measurements, crashes: Sequence[StartCrashRow]) -> Measurements:
     """Return the measurements that record ``crashes``, and that count them among the crashes that the samplers saw."""
-    measurements = Measurements(**measurements)  # type: ignore[arg-type]
-    crashes = [load(StartCrashRow, crash) for crash in crashes]
     updates = Measurements(start_crashes=list(crashes) or ABSENT)
     resources = measurements.resources
     killed_nodes = {fault.target for fault in measurements.faults.faults if fault.kind in FATAL}
@@ -53,7 +44,7 @@ def counted(measurements: Measurements, crashes: Sequence[StartCrashRow]) -> Mea
 def distinct(measurements: Measurements) -> list[StartCrashRow]:
     """Return one crash for each stack, because a hundred workers may share one. Its ``node`` names them."""
     by_stack: dict[tuple[object, ...], list[StartCrashRow]] = {}
-    for crash in recorded(measurements):
+    for crash in measurements.start_crashes:
         by_stack.setdefault(tuple(crash.stack) or (crash.code,), []).append(crash)
     return [load(StartCrashRow, {**group[0], "node": _node_names_text(group)}) for group in by_stack.values()]
 
@@ -64,7 +55,6 @@ def _node_names_text(crashes: Sequence[StartCrashRow]) -> str:
 
 
 def title(crash: StartCrashRow) -> str:
-    crash = load(StartCrashRow, crash)
     code, headline = crash.code, f"{crash.node} crashed at start-up"
     if crash.stack:
         defect_note = " in every attempt (start-panic)" if crash.known else ""
@@ -82,12 +72,10 @@ def advice(stack: Sequence[str]) -> str:
 
 
 def evidence(crash: StartCrashRow) -> list[str]:
-    crash = load(StartCrashRow, crash)
     return frames(crash.stack) or [f"its log says: {line.strip()}" for line in crash.last_lines]
 
 
 def log_place(crash: StartCrashRow, kept_logs: Sequence[str]) -> list[str]:
-    crash = load(StartCrashRow, crash)
     place = node_logs.place(kept_logs, crash.node, crash.log, crash.host)
     return [f"Its log is {place}."] if place else []
 

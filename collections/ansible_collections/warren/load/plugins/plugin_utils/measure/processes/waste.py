@@ -18,15 +18,8 @@ from ....module_utils.api.known_defects import HEARTBEATS
 from ....module_utils.api.timers import HEARTBEAT
 from ....module_utils.node.sampler import counters
 from ....module_utils.records.figures import Figure
-from ....module_utils.records.measurement import value_of
-from ....module_utils.records.measurements.processes import (
-    ProcessRow,
-)
-from ....module_utils.records.measurements.resources import (
-    Cost,
-    Resources,
-    Waste,
-)
+from ....module_utils.records.measurements.processes import ProcessRow
+from ....module_utils.records.measurements.resources import Cost, Resources, Waste
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.record import ABSENT
 from ....module_utils.stats.summaries import number
@@ -84,7 +77,6 @@ def _highest(figures: Iterable[Figure]) -> Figure:
 
 def find_waste(resources: Resources, measurements: Measurements, fixed: Collection[str] = ()) -> list[Waste]:
     """Return a row for each cost of a process that exceeds its allowance. ``resources`` must have its counters."""
-    measurements = Measurements(**measurements)  # type: ignore[arg-type]
     start = measurements.create.first_sent
     if not start:
         return []
@@ -133,7 +125,7 @@ def _work(row: ProcessRow, measurements: Measurements, seconds: float, fixed: Co
     commit_count = commit_series[-1][1] - commit_series[0][1] if commit_series[1:] else containers * seconds / HEARTBEAT
     if HEARTBEATS.id in fixed:
         heartbeats = (measurements.await_.nodes_ready or 0) * seconds / HEARTBEAT
-        replaced = (value_of(measurements.failing.ended) or 0) + (value_of(measurements.retired.observed) or 0)
+        replaced = (measurements.failing.ended or 0) + (measurements.retired.observed or 0)
         needed_commits = sum(calls.values()) + heartbeats + COMMITS_PER_CONTAINER * (containers + replaced)
         commit_count = min(commit_count, needed_commits) if commit_series[1:] else needed_commits
     return _Work(sum(calls.values()), listed_records, commit_count, services + containers)

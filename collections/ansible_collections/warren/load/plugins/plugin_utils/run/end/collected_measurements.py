@@ -11,7 +11,6 @@ from pathlib import Path
 
 from ....module_utils.records.measurements.profiles import ProfileReport
 from ....module_utils.records.measurements.resources import HollowStats, Resources
-from ....module_utils.records.measurements.start import StartCrashRow
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.sampling import Removal, SamplerResult
 from ....module_utils.records.shapes import load
@@ -174,7 +173,7 @@ class CollectedMeasurements:
             has_hollow_workers="hollow" in run.marks,
             has_both_kinds=run.workers.mixed,
             required_workers=self.required_workers(),
-            start_crashes=load(list[StartCrashRow], node_starts.crashes(run)),
+            start_crashes=node_starts.crashes(run),
             lost_hosts=state.lost_hosts,
             fault_target=run.fault["role"] if run.fault else "",
             fixed=run.settings["judged_fixed"],

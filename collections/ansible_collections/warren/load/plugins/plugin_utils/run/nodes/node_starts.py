@@ -9,8 +9,9 @@ import re
 from collections.abc import Collection, Iterator
 
 from ....module_utils.api.known_defects import START_PANIC
-from ....module_utils.node.processes.start_crash import StartCrash
-from ....module_utils.records.measurement import lookup, rows_at, texts_at
+from ....module_utils.records.measurements.start import StartCrashRow
+from ....module_utils.records.sampling import SamplerResult
+from ....module_utils.records.shapes import load
 from ....module_utils.text.units import pluralize
 from ...measure.processes import start_crashes
 from ..run import Run
@@ -49,13 +50,13 @@ def record_failure(run: Run, host: StageHost) -> None:
     start_blame.record(
         run, token_request if "_symptom" in token_request else result, is_worker=run.host in run.state.missing_workers
     )
-    crash: StartCrash | None = result.get("_crash")
-    if crash:
+    if result.get("_crash"):
+        crash = load(StartCrashRow, result["_crash"])
         if _was_refused(run, crash):
             run.state.failed_joins[run.host] = True
         # A node also exits with an error if it cannot join or restart, which may be the fault of its host or cluster.
-        is_founder = lookup(run.variables.get("manager_founded"), "_crash") == crash and not run.state.restores
-        if is_founder or crash["stack"] or (crash["code"] or 0) < 0:
+        is_founder = (run.variables.get("manager_founded") or {}).get("_crash") == crash and not run.state.restores
+        if is_founder or crash.stack or (crash.code or 0) < 0:
             _record(run, host, crash)
     elif not _has_verdict(run):  # a load test checks for exits when it collects its samples
         _fail_if_exited(run, host)
@@ -63,11 +64,10 @@ def record_failure(run: Run, host: StageHost) -> None:
 
 def find_unwatched_crashes(run: Run, host: StageHost, name: str) -> None:
     """Record the nodes on host ``name`` that seemed ready, but exited before the run began to measure them."""
-    unseen_nodes = {
-        row["name"] for sampler in run.state.collected[name]["samplers"] for row in rows_at(sampler, "not_found")
-    }
+    samplers = load(list[SamplerResult], run.state.collected[name]["samplers"])
+    unseen_nodes = {row.name for sampler in samplers for row in sampler.not_found}
     for crash in _exited_nodes(run, host, name, unseen_nodes if run.state.plan else None):
-        run.state.start_crashes[crash["node"]] = crash
+        run.state.start_crashes[crash.node] = crash
     if all_crashes := [] if run.errors else crashes(run):
         run.fail("bring-up", f"{start_crashes.title(all_crashes[0])}.")
 
@@ -78,17 +78,18 @@ def measurements(run: Run) -> Result:
     return {"manager_starts": start_counts} if start_counts else {}
 
 
-def crashes(run: Run) -> list[StartCrash]:
+def crashes(run: Run) -> list[StartCrashRow]:
     """Return the crashes at start-up, each with the host of its node."""
     hosts = {node["name"]: sampler["host"] for sampler in run.settings["samplers"] for node in sampler["processes"]}
-    return [{**crash, "host": hosts.get(crash["node"], crash["node"])} for crash in run.state.start_crashes.values()]
+    stored = run.state.start_crashes.items()
+    return [load(StartCrashRow, {**crash, "host": hosts.get(node, node)}) for node, crash in stored]
 
 
-def _was_refused(run: Run, crash: StartCrash) -> bool:
+def _was_refused(run: Run, crash: StartCrashRow) -> bool:
     """Return whether a manager failed to join a new TLS cluster because of a certificate, not the network."""
-    join_result = run.variables.get("manager_joined")
-    is_join = lookup(join_result, "_crash") == crash and not (crash["stack"] or run.state.restores)
-    return is_join and any(map(_CERTIFICATES.search, texts_at(join_result, "log_tail")[-1:]))
+    join_result = run.variables.get("manager_joined") or {}
+    is_join = join_result.get("_crash") == crash and not (crash.stack or run.state.restores)
+    return is_join and any(map(_CERTIFICATES.search, join_result.get("log_tail", [])[-1:]))
 
 
 def _has_verdict(run: Run) -> bool:
@@ -97,13 +98,13 @@ def _has_verdict(run: Run) -> bool:
 
 def _fail_if_exited(run: Run, host: StageHost) -> None:
     if crash := next(_exited_nodes(run, host, run.host), None):
-        run.state.start_crashes[crash["node"]] = crash
+        run.state.start_crashes[crash.node] = crash
         raise StageError(start_crashes.text(crash))
 
 
-def _record(run: Run, host: StageHost, crash: StartCrash) -> None:
-    is_new = all(earlier["stack"] != crash["stack"] for earlier in run.state.start_crashes.values())
-    run.state.start_crashes[crash["node"]] = crash
+def _record(run: Run, host: StageHost, crash: StartCrashRow) -> None:
+    is_new = all(earlier.stack != crash.stack for earlier in crashes(run))
+    run.state.start_crashes[crash.node] = crash
     if run.state.restores:
         run.fail("bring-up", f"{start_crashes.title(crash)}.")
     elif is_new and not _has_verdict(run):
@@ -114,7 +115,7 @@ def _record(run: Run, host: StageHost, crash: StartCrash) -> None:
 
 def _exited_nodes(
     run: Run, host: StageHost, name: str, only_nodes: Collection[object] | None = None
-) -> Iterator[StartCrash]:
+) -> Iterator[StartCrashRow]:
     """Yield a crash for each node that this playbook started on the machine of host ``name``, and that is gone."""
     for sampler in run.settings["samplers"]:
         for process in sampler["processes"]:
@@ -123,8 +124,8 @@ def _exited_nodes(
             if (
                 name in hosts
                 and (only_nodes is None or process["name"] in only_nodes)
-                and any(lookup(result, "started") for result in results)
+                and any(result and result.get("started") for result in results)
             ):
                 files = {key: process.get(key) for key in ("name", "pid_file", "log_file")}
                 if crash := host.call("_process", {**files, "state": "queried"}).get("_crash"):
-                    yield crash
+                    yield load(StartCrashRow, crash)

@@ -15,6 +15,7 @@ from ....module_utils.node import symptoms
 from ....module_utils.records.audit import BedFailure, StepAudit
 from ....module_utils.records.measurements import start
 from ....module_utils.records.record import ABSENT
+from ....module_utils.records.shapes import load
 from ....module_utils.records.step import StepRecord
 from ...measure.processes import start_crashes
 from ...settings.public_variables import public_variables
@@ -113,23 +114,27 @@ def _has_failed(run: Run) -> bool:
 def _failures(run: Run) -> list[FailedStart]:
     """Return what kept the cluster from coming up."""
     failures = list(run.state.failed_starts.values())
-    crash = next(iter(run.state.start_crashes.values()), None)
+    crash = next(iter(_crashes(run)), None)
     # A crash explains the calls that failed after it.
-    if crash and not any(failure["node"] == crash["node"] for failure in failures):
+    if crash and not any(failure["node"] == crash.node for failure in failures):
         exited = symptoms.Symptom(kind=symptoms.EXITED, text=start_crashes.title(crash), call="", load=0.0)
         return [
             FailedStart(
-                node=crash["node"],
-                is_worker=crash["node"] in run.settings["worker_hosts"],
-                symptom=exited if crash["stack"] or crash["code"] else None,
-                code=crash["code"],
-                log=list(crash["last_lines"]),
+                node=crash.node,
+                is_worker=crash.node in run.settings["worker_hosts"],
+                symptom=exited if crash.stack or crash.code else None,
+                code=crash.code,
+                log=list(crash.last_lines),
             )
         ]
     # If anything else failed, the run had been allowed to go on without the workers that are missing.
     deciding = [failure for failure in failures if not failure["is_worker"]] or failures
     # If one node fails, the tasks of the others only report that it did.
     return [failure for failure in deciding if failure["symptom"] or failure["node"]]
+
+
+def _crashes(run: Run) -> list[start.StartCrashRow]:
+    return load(list[start.StartCrashRow], list(run.state.start_crashes.values()))
 
 
 def _is_the_build(run: Run, failures: list[FailedStart]) -> bool:
@@ -152,11 +157,11 @@ def _facts_of_run(run: Run) -> Fact:
     if settings["simulated"] or not (settings["ours"] and founded):
         return Fact.NOT_OUR_START
     variables, templar, loader = run.variables.context
-    crashes = list(state.start_crashes.values())
+    crashes = _crashes(run)
     return blame.holding(
         {
-            Fact.KNOWN_CRASH: state.failed_joins or any(crash["known"] for crash in crashes),
-            Fact.DISK_FULL: any(crash.get("full_disk") for crash in crashes),
+            Fact.KNOWN_CRASH: state.failed_joins or any(crash.known for crash in crashes),
+            Fact.DISK_FULL: any(crash.full_disk for crash in crashes),
             Fact.WORKERS_PLANNED: settings["hollow_workers"] or settings["worker_hosts"] or settings["_hybrid"],
             Fact.CONNECTION_SET: any(map(public_variables(templar, loader, variables).is_from_user, _CONNECTION)),
         }

@@ -9,7 +9,6 @@ from collections.abc import Iterator
 
 from ....module_utils.api.hollow_nodes import is_numbered
 from ....module_utils.api.timers import HEARTBEAT
-from ....module_utils.records.measurement import lookup
 from ....module_utils.records.run_names import run_id_of_node
 from ..run import Run, is_for_run
 from ..state import Result
@@ -35,7 +34,7 @@ def cluster_is_down(run: Run) -> bool:
 def has_node_of_a_run(run: Run) -> bool:
     """Return whether a cleanup has found a node on this host that a run started for itself."""
     processes = run.state.inspected.get(run.host, {}).get("processes", ())
-    return any(process.get("labels", {}).get("run") == "yes" for process in processes)
+    return any((process.get("labels") or {}).get("run") == "yes" for process in processes)
 
 
 def removal_arguments(run: Run) -> Result:
@@ -66,7 +65,7 @@ def _records(run: Run) -> list[Result]:
 
 def _has_stopped(run: Run, host: str, stop_variable: str) -> bool:
     """Return whether the stop task whose result is in ``stop_variable`` changed anything on the host."""
-    return bool(lookup(run.variables.of_host(host, stop_variable), "changed"))
+    return bool((run.variables.of_host(host, stop_variable) or {}).get("changed"))
 
 
 def _cluster_stays(run: Run) -> bool:
