@@ -22,7 +22,7 @@ from collections.abc import Mapping, Sequence
 
 from ....module_utils.generator.timing.methods import WRITES
 from ....module_utils.records.figures import Figure
-from ....module_utils.records.measurement import text_at, texts_at, tree_at, value_at
+from ....module_utils.records.measurement import rows_at, text_at, texts_at, tree_at, value_at
 from ....module_utils.records.measurements.calls import SlowCall, SlowSpan
 from ....module_utils.records.measurements.processes import ProcessRow
 from ....module_utils.records.measurements.resources import Resources
@@ -272,10 +272,8 @@ def _child_context(context: _Context, node: Mapping[str, object], first_sent: fl
     candidate_windows = [(value_at(node, start), value_at(node, end)) for start, end in WINDOWS]
     candidate_windows.append((first_sent, value_at(node, "last_running")))
     window = next(((start, end) for start, end in candidate_windows if start is not None and end is not None), None)
-    spans = [
-        SlowPeriod(span.start, span.end, span.calls) for span in load(list[SlowSpan], node.get("slow_spans") or [])
-    ]
-    slowest = load(list[SlowCall], node.get("slowest") or [])
+    spans = [SlowPeriod(span.start, span.end, span.calls) for span in load(list[SlowSpan], rows_at(node, "slow_spans"))]
+    slowest = load(list[SlowCall], rows_at(node, "slowest"))
     spans = spans or [SlowPeriod(call.due, call.due + call.waited / 1e3) for call in slowest]
     child: _Context = {"window": window} if window else context.copy()
     if spans:

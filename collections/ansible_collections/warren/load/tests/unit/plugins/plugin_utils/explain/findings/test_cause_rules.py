@@ -324,7 +324,7 @@ def test_the_disk_is_not_blamed_for_commits_that_were_not_seen(commits):
 def test_a_late_heartbeat_is_one_finding(small):
     small["measurements"]["hollow"] |= {"missed_deadlines": 1, "errors": {"Heartbeat DEADLINE_EXCEEDED": 1}}
     times = {"p50": {"value": 900.0}, "p99": {"value": 5000.0}, "max": {"value": 5000.0}}
-    row = {"caller": "hollow", "method": "Heartbeat", "calls": 40, "failed": 1, "refused": 0, **times}
+    row = {"caller": "hollow", "method": "Heartbeat", "calls": 40, "failed": 1, "refused": 0, "write": True, **times}
     small["measurements"]["rpcs"] = {"rows": [row | {"errors": {"DEADLINE_EXCEEDED": 1}}]}
     assert [finding.id for finding in report(small).findings if "eartbeat" in finding.sentence] == ["heartbeats-missed"]
 

@@ -144,7 +144,7 @@ def test_a_counter_that_falls_begins_a_new_life() -> None:
 def folded(phase: str, listed: int = 1) -> dict:
     steps = [{"key": phase, "id": phase, "phase": phase, "merged": True, "separate": False}]
     records = {
-        "preflight": {"managers": [{}] * listed},
+        "preflight": {"managers": [{"name": "manager-1"}] * listed},
         phase: {"measurements": {"planned": CALLS} if phase == "throughput" else CALLS},
     }
     seen = observations_of(resources={"managers": [manager(DONE)]}, generator="node", managers=1)

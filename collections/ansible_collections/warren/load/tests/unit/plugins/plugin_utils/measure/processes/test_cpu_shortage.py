@@ -105,7 +105,7 @@ def test_the_verdict_of_a_run_whose_await_timed_out(waits, switched_off, verdict
         "measurements": measurements,
         "judgement": judge(measurements, {}, objectives, scale="massive", marks=["hollow"]),
     }
-    empty = {"marks": [], "findings": [], "audit": {}, "environment": {}, "plan": {}, "files": {}}
+    empty = {"marks": [], "findings": [], "audit": {}, "environment": {}, "plan": {}, "files": []}
     found = assembly.assemble(empty | options)["judgement"]
     assert (found["verdict"], found["green"]) == (verdict, False)
     assert ("too busy" in found["summary"]) == (verdict == "invalid")

@@ -5,6 +5,8 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.plugin_utils.measure import sightings
 from ansible_collections.warren.load.plugins.plugin_utils.measure.processes import heartbeat_commits
 from ansible_collections.warren.load.tests.support.process_measures import while_steady
@@ -12,13 +14,14 @@ from ansible_collections.warren.load.tests.support.process_measures import while
 
 @pytest.mark.parametrize(("held", "counted"), [({}, True), ({"churn": {"services": 1}}, False)])
 def test_commits_are_not_counted_while_services_churn(held, counted, monkeypatch):
-    monkeypatch.setattr(heartbeat_commits, "_leader_commits", lambda _record, _resources: (30, 20.0))
+    monkeypatch.setattr(heartbeat_commits, "_leader_commits", lambda _began, _ended, _resources: (30, 20.0))
     awaited = {"measurements": {"settled": True, "running": 10, "nodes_ready": 2}}
     assert bool(while_steady([("await", awaited), ("hold", {"measurements": held})], {}, {})) == counted
 
 
 def test_few_commits_of_a_troubled_manager_show_the_defect_with_a_doubt():
     counts = {"containers": 20, "reports": 200, "commits": 15, "others": 0, "others_most": 0}
-    run = sightings.MeasuredRun({"defect_signs": {"heartbeats": counts}, "resources": {"ended": 1}}, {}, [])
+    measurements = load(Measurements, {"defect_signs": {"heartbeats": counts}, "resources": {"ended": 1}})
+    run = sightings.MeasuredRun(measurements, {}, [])
     sighting = sightings._heartbeats(run)
     assert (sighting.times, sighting.doubt) == (15, "a process of Warren ended")

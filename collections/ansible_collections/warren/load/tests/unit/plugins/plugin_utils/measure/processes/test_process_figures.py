@@ -237,7 +237,8 @@ def test_a_dead_sampler_shows_in_a_load_that_is_kept():
 
 def test_peaks_of_cpu_and_goroutines_name_their_phase():
     row = process("manager-1", rss_peak_at=1030.0, cpu_share_peak_at=1002.0, goroutines_peak_at=1105.0)
-    phases = {"create": {"first_sent": 1000.0}, "hold": {"started": 1020.0}, "faults": {"faults": [{"start": 1100.0}]}}
+    fault = {"kind": "cut", "target": "manager-1", "start": 1100.0, "end": None}
+    phases = {"create": {"first_sent": 1000.0}, "hold": {"started": 1020.0}, "faults": {"faults": [fault]}}
     assert annotate_peaks(merge_sampler_results([answer(row)]), phases)["managers"][0]["peaks"] == {
         "rss": {"phase": "hold", "after": 10.0},
         "cpu_share": {"phase": "create", "after": 2.0},

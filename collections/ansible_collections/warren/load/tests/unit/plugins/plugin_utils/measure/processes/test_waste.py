@@ -55,6 +55,8 @@ def run(idle=0.01, cpu=0.1, commits=30, per_commit=40_000, extra=0, grown=2, log
                     "failed": 0,
                     "refused": 0,
                     "write": False,
+                    "errors": {},
+                    **dict.fromkeys(("p50", "p99", "max")),
                 }
             ]
         },

@@ -9,7 +9,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
-from ansible_collections.warren.load.plugins.plugin_utils.run.end.collected_measurements import CollectedMeasurements
+from ansible_collections.warren.load.plugins.plugin_utils.run.nodes import node_starts
 from ansible_collections.warren.load.tests.support.panics import CRASH, FRAME
 from ansible_collections.warren.load.tests.support.runs import Tasks
 
@@ -34,7 +34,7 @@ def test_cluster_up_fails_with_the_stack_of_a_manager_that_seemed_ready(run, sta
 def test_a_run_leaves_the_known_panic_to_its_verdict(run):
     tasks = Tasks(run(SCENARIO, fixed="start-panic"))
     assert tasks("count_starts", manager_founded=FOUNDED, bring_up_run=True) == {}
-    assert CollectedMeasurements(tasks.run()).measurements["manager_starts"] == FOUNDED["_starts"]
+    assert node_starts.measurements(tasks.run())["manager_starts"] == FOUNDED["_starts"]
 
 
 @pytest.mark.parametrize("fails_preflight", [True, False])
