@@ -21,6 +21,7 @@ from ansible.parsing.vault import VaultHelper, VaultLib, VaultSecret, VaultSecre
 from ansible.plugins.vars import host_group_vars
 from ansible.template import is_trusted_as_template, trust_as_template
 
+from ansible_collections.warren.load.plugins.plugin_utils.series import inheritance
 from ansible_collections.warren.load.plugins.plugin_utils.series.children import Children
 from ansible_collections.warren.load.plugins.plugin_utils.settings import evaluation
 from ansible_collections.warren.load.tests.support.playbook_processes import SECRETS, Playbook
@@ -182,3 +183,18 @@ def test_a_run_sees_what_an_imported_playbook_would(seed, tmp_path, monkeypatch)
     for key, value in expected.items():
         assert seen[key] == value, key
     assert SECRET.encode() not in base64.b64decode(job["inheritance"])
+
+
+def test_a_run_gives_the_user_s_tasks_the_parent_s_environment(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(constants, "DEFAULT_LOCAL_TMP", str(tmp_path))
+    own = {"ANSIBLE_CALLBACKS_ENABLED": "timer"}
+    monkeypatch.setattr(os, "environ", dict(own))
+    Path("hosts.ini").write_text("[generators]\ng\n")
+    parent = Playbook(monkeypatch, inventory=["hosts.ini"])
+    job = Children({"resume": ""}, parent.play.vars, parent.seen()).jobs.job("playbook", {}, Path("log"))
+    Path("pipe").write_text(job["inheritance"])
+
+    os.environ.update({**inheritance.environment(), inheritance.PIPE_VARIABLE: "pipe"})
+    inheritance.received.__wrapped__()
+    assert os.environ == own
