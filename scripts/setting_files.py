@@ -1,4 +1,4 @@
-"""Writes the files that follow from roles/cluster/files/settings.yml: the argument spec, types and constants.
+"""Writes the files that follow from roles/cluster/files/settings.yml: the argument spec, types and defaults.
 
 `make format` runs this. test_setting_files.py fails while a file is out of date.
 """
@@ -114,8 +114,26 @@ def defaults() -> str:
     return f"{LICENCE}{docstring}\n\n{lines}"
 
 
+def plugins() -> dict[Path, str]:
+    """Return the plugins whose options share a setting's default, with that default in their documentation."""
+    sources: dict[Path, str] = {}
+    for setting in SETTINGS.values():
+        for plugin, key in (each.split(".") for each in setting.plugin_options):
+            path = COLLECTION / f"plugins/{plugin}.py"
+            source = sources.get(path) or path.read_text(encoding="utf-8")
+            documented = re.search(rf"(?m)^  {key}:\n(?:    .*\n)*?    default: (.*)", source)
+            if not documented:
+                sys.exit(f"{path} documents no default of the option {key}: add one, or correct plugin_options.")
+            default = setting.parse(setting.default)
+            if yaml.safe_load(documented[1]) != default:
+                source = source[: documented.start(1)] + json.dumps(default) + source[documented.end(1) :]
+            sources[path] = source
+    return sources
+
+
 def contents() -> dict[Path, str]:
     return {
+        **plugins(),
         ARGUMENT_SPECS: argument_specs(),
         COLLECTION / "plugins/plugin_utils/settings/declared.py": declared(),
         COLLECTION / "plugins/module_utils/records/defaults.py": defaults(),

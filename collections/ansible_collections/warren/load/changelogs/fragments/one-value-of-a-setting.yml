@@ -5,3 +5,4 @@ bugfixes:
   - A setting that reads ``warren_load_services`` gets the value of ``-e services=...``, and likewise for the other short names.
   - Templates in ``warren_load_binary_sha256``, ``warren_load_node_address`` and ``warren_load_provider``, and those that a step beside another one
     reads, are evaluated only once.
+  - The documentation of ``warren_load_fault_seconds`` gives its maximum, 3600 s.

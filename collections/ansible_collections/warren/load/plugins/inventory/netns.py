@@ -57,6 +57,7 @@ import sys
 from ansible.plugins.inventory import BaseInventoryPlugin, Constructable
 
 from ..module_utils.node.netns import model
+from ..module_utils.records import defaults
 from ..plugin_utils.ansible_glue.ansible_compat import DataLoader, InventoryData
 
 
@@ -71,7 +72,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
         """Add localhost and the network's namespace hosts to the inventory."""
         super().parse(inventory, loader, path, cache)
         self._read_config_data(path)
-        name, directory = str(self.get_option("name") or "warren"), str(self.get_option("directory"))
+        name, directory = str(self.get_option("name") or defaults.NETNS_NAME), str(self.get_option("directory"))
         for group in model.GROUPS:
             inventory.add_group(group)
         inventory.set_variable("all", "warren_load_netns_name", name)

@@ -100,7 +100,7 @@ class Objectives:
     rows: t.Sequence[ValidObjective]
     scale: str
     scenario: str = "load"
-    fail_at: str = "missed"
+    fail_at: str = defaults.FAIL_AT
     marks: t.Sequence[str] = ()
     steps: t.Sequence[Mapping[str, object]] = ()
 

@@ -12,6 +12,7 @@ import os
 import typing as t
 from pathlib import Path
 
+from ...module_utils.records import defaults
 from ...module_utils.text.masking import is_secret
 from ..ansible_glue import command_line, shell
 from ..display.wording import display_path
@@ -225,7 +226,7 @@ def _derive_command(run: RunInfo) -> RunCommand:
         playbook = scenario.replace("-", "_") if scenario in _scenarios_with_playbook() else "scenario"
         run_settings |= {f"{PREFIX}scale": scale} if scale in _SCALES else {}
         run_settings |= {f"{PREFIX}scenario_file": "FILE"} if playbook == "scenario" else {}
-    if run.get("fail_at") not in (None, "missed"):
+    if run.get("fail_at") not in (None, defaults.FAIL_AT):
         run_settings[f"{PREFIX}fail_at"] = run["fail_at"]
     if run.get("profiling"):
         run_settings[f"{PREFIX}profile"] = "true"

@@ -83,7 +83,8 @@ class Setting:
         minimum_text = self._format_duration(self.minimum) if self.minimum else "0"
         maximum_text = self._format_duration(self.maximum) if self.maximum < NUMBER_LIMIT else "30 years"
         plain_example = "90" if self.unit == "seconds" else f"90 ({self.unit})"
-        raise ValueError(f"give a time from {minimum_text} to {maximum_text}, such as {plain_example}, 15m or 1h30m")
+        examples = f"{plain_example} or 15m" if self.maximum < NUMBER_LIMIT else f"{plain_example}, 15m or 1h30m"
+        raise ValueError(f"give a time from {minimum_text} to {maximum_text}, such as {examples}")
 
     def _format_duration(self, value: float) -> str:
         return f"{value:.10g} {self.unit.removesuffix('s') if value == 1 else self.unit}"

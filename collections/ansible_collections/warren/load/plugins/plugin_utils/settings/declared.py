@@ -57,6 +57,7 @@ FloatName = t.Literal[
     "answer_deadline",
     "container_memory",
     "create_rate",
+    "cleanup_deadline",
     "profile_seconds",
     "profile_interval",
     "capacity_budget",
@@ -73,7 +74,6 @@ FloatName = t.Literal[
 OptionalFloatName = t.Literal[
     "create_deadline",
     "await_deadline",
-    "cleanup_deadline",
     "latency_seconds",
     "latency_rate",
     "latency_warm_up",
@@ -160,6 +160,7 @@ class Declared(t.TypedDict):
     tls_name: str
     fail_at: str
     all_targets: bool
+    cleanup_deadline: float
     latency_concurrency: int
     give_up: bool
     probe_services: int | None

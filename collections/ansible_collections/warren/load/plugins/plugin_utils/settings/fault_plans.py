@@ -84,8 +84,8 @@ def fault_plan(
         public.errors.extend(_refusals(role, kind, node_count, count, why_one_manager))
     if seconds > MAX_DURATION:
         public.errors.append(
-            f"warren_load_fault_seconds is {seconds:g}, but a fault can last at most {MAX_DURATION:g} s: "
-            "use a shorter time."
+            f"warren_load_clock_factor makes the fault last {seconds:g} s, but the limit is {MAX_DURATION:g} s: "
+            "set warren_load_fault_seconds."
         )
     if role == "leader" and count > 1:
         public.errors.append(

@@ -114,7 +114,6 @@ def deadlines(public: Public, services: int, containers: int, rate: float) -> De
     return {
         "create_deadline": public.get("create_deadline", 120.0 + max(2.0, 1 / rate if rate else 0.0) * services),
         "await_deadline": public.get("await_deadline", max(300.0, containers / 10)),
-        "cleanup_deadline": public.get("cleanup_deadline", 120.0),
     }
 
 
@@ -127,11 +126,11 @@ def hold_plan(public: Public, services: int) -> HoldSettings:
             f"the load is held for only {hold:g} s (warren_load_hold), so no service would be replaced: give a "
             "shorter warren_load_churn_interval, or hold the load for longer."
         )
-    return {
-        "replaced": count_replacements(services, churn, hold, interval),
+    profile_interval = public.get("profile_interval")
+    if public.given("profile_interval") is None:
         # About ten heap profiles are enough to distinguish a leak from a cache that is filling.
-        "hold_profile_interval": public.get("profile_interval", max(30.0, hold / 12)),
-    }
+        profile_interval = max(profile_interval, hold / 12)
+    return {"replaced": count_replacements(services, churn, hold, interval), "hold_profile_interval": profile_interval}
 
 
 def latency_plan(public: Public, scale: str, clock_factor: float) -> LatencySettings:

@@ -258,7 +258,6 @@ class DeadlineSettings(t.TypedDict):
 
     create_deadline: float
     await_deadline: float
-    cleanup_deadline: float
 
 
 class HoldSettings(t.TypedDict):

@@ -1,6 +1,6 @@
 ---
 # Declares every setting, without its prefix warren_load_, under the title of its section in the manual.
-# `make format` writes meta/argument_specs.yml, docs/settings.md and the Python types and constants from this file.
+# `make format` writes meta/argument_specs.yml, docs/settings.md the Python types and constants, and plugins' defaults from this file.
 #
 # description       in Ansible's markup. The sentences about the type and the short name are added
 # type              text (the default), boolean, integer, number, duration or list
@@ -15,7 +15,7 @@
 #                   new_hosts: read only when hosts are created
 # incidental        true if it says only where or how a run works, so that a run that ignores it tests the same
 # ansible_type      if not str for a text, and otherwise raw, which lets an empty value mean the default
-# plugin_options    the options that document the same default. Code that runs on hosts finds it in records/defaults.py
+# plugin_options    the options into whose documentation the default is written. Code that runs on hosts finds it in records/defaults.py
 
 Cluster and program:
   cluster:
@@ -138,8 +138,9 @@ Creating hosts:
     scope: new_hosts
   netns_range:
     description: >-
-      Unused private network for hosts in network namespaces. The controller gets its last address. By default the first free /16 from
+      Unused private network for hosts in network namespaces. The controller gets its last address. V(auto) is the first free /16 from
       10.213.0.0 on.
+    default: auto
     scope: new_hosts
     incidental: true
   netns_latency:
@@ -377,10 +378,11 @@ Create, await and cleanup:
     minimum: 1
     incidental: true
   cleanup_deadline:
-    description: If Warren removes nothing for this long, the cleanup stops and reports what is left. By default 120 s.
+    description: If Warren removes nothing for this long, the cleanup stops and reports what is left.
     type: duration
     unit: seconds
     minimum: 1
+    default: 120
     incidental: true
 
 Latency:
@@ -607,6 +609,7 @@ Faults:
     type: duration
     unit: seconds
     minimum: 0.1
+    maximum: 3600
     default: 20
   fault_count:
     description: Number of followers or workers to hit, one after another.

@@ -93,9 +93,10 @@ argument_specs:
         type: raw
         default: 2
       warren_load_netns_range:
-        description: Unused private network for hosts in network namespaces. The controller gets its last address. By
-          default the first free /16 from 10.213.0.0 on.
+        description: Unused private network for hosts in network namespaces. The controller gets its last address. V(auto)
+          is the first free /16 from 10.213.0.0 on.
         type: str
+        default: auto
       warren_load_netns_latency:
         description: Delay of every packet that a namespace sends, so a round trip takes twice as much. Needs netem. Duration
           in milliseconds, 0 or more.
@@ -273,9 +274,10 @@ argument_specs:
           is longer. Duration in seconds, 1 or more.
         type: raw
       warren_load_cleanup_deadline:
-        description: If Warren removes nothing for this long, the cleanup stops and reports what is left. By default 120
-          s. Duration in seconds, 1 or more.
+        description: If Warren removes nothing for this long, the cleanup stops and reports what is left. Duration in
+          seconds, 1 or more.
         type: raw
+        default: 120
       warren_load_latency_calls:
         description: Number of calls that measure latency. By default 1000 at scale V(small) and 3000 otherwise. Integer,
           1 or more.
@@ -312,7 +314,7 @@ argument_specs:
         default: 0
       warren_load_give_up:
         description: Whether to stop measuring latency once a fifth of the calls have failed, and to skip the steps that
-          need containers which did not start. More of either could not change the verdict. Boolean.
+          a certain miss would spoil. More of either could not change the verdict. Boolean.
         type: raw
         default: true
       warren_load_probe_services:
@@ -428,7 +430,7 @@ argument_specs:
       warren_load_fault_seconds:
         description: How long a fault lasts on each target. For a pause or cut, the default is 90 s for a worker and 45
           s for the only manager, because Warren marks a node down only after 30 to 40 s. A restart keeps the manager
-          down for this long. Duration in seconds, 0.1 or more.
+          down for this long. Duration in seconds, 0.1 to 3600.
         type: raw
         default: 20
       warren_load_fault_count:

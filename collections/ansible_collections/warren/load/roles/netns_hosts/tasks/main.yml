@@ -4,7 +4,7 @@
     name: "{{ netns_hosts_name }}"
     directory: "{{ netns_hosts_directory }}"
     owner: "{{ netns_hosts_owner }}"
-    range: "{{ lookup('warren.load._setting', 'netns_range') | default('auto', true) }}"
+    range: "{{ lookup('warren.load._setting', 'netns_range', or_default=true) }}"
     managers: "{{ netns_hosts_wanted.managers }}"
     workers: "{{ netns_hosts_wanted.workers }}"
     generators: "{{ netns_hosts_wanted.generators | default([]) }}"

@@ -9,7 +9,6 @@ from __future__ import annotations
 import datetime as dt
 import importlib
 import re
-from pathlib import Path
 from typing import Any, get_args
 
 import pytest
@@ -18,7 +17,6 @@ from ansible.module_utils.common.yaml import yaml_load
 from ansible_collections.warren.load.plugins.module_utils.generator.engine import arrivals
 from ansible_collections.warren.load.plugins.module_utils.node.faults.fault_kinds import KINDS
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import cloud_hosts, host_facts
-from ansible_collections.warren.load.plugins.plugin_utils.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_facts, declarations
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster.inventory import Surroundings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster.topology import SCALES
@@ -104,7 +102,10 @@ def test_a_duration(name: str) -> None:
     unit = declarations.UNITS[setting.unit]
     assert setting.parse(90) == pytest.approx(90)
     for written in ("5400s", "90m", "1h30m", "1h 30min", "1.5h", "1.5 Hours", "5400000ms", "1:30:00"):
-        assert derived(name, written) == derived(name, 5400 / unit), written
+        if setting.maximum * unit < 5400:
+            assert len(derived(name, written)["errors"]) == 1, written
+        else:
+            assert derived(name, written) == derived(name, 5400 / unit), written
     for wrong in ("1h30", "30m1h", "1 5", "h", "1,5h", "-"):
         assert len(derived(name, wrong)["errors"]) == 1, wrong
 
@@ -133,17 +134,6 @@ def test_a_flag(name: str) -> None:
     for wrong in ("perhaps", 2, HUGE, ["yes"], {"a": True}):
         (sentence,) = derived(name, wrong)["errors"]
         assert sentence.endswith(": use true or false.")
-
-
-@pytest.mark.parametrize(
-    ("name", "option"), [(name, option) for name, setting in SETTINGS.items() for option in setting.plugin_options]
-)
-def test_a_plugin_documents_the_default_of_the_setting(name: str, option: str) -> None:
-    plugin, key = option.split(".")
-    source = Path(COLLECTION, "plugins", f"{plugin}.py").read_text(encoding="utf-8")
-    blocks = [yaml_load(block) for block in re.findall(r'(?s)(?<!EXAMPLES) = r"""(.*?)"""', source)]
-    (documented,) = [block["options"][key] for block in blocks if key in block.get("options", {})]
-    assert documented["default"] == SETTINGS[name].parse(SETTINGS[name].default)
 
 
 @pytest.mark.parametrize("module", ["create", "hold", "latency", "probe", "capacity", "fault", "judge"])

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.node.faults.watchdog import MAX_DURATION
 from ansible_collections.warren.load.plugins.plugin_utils.settings.fault_plans import (
     candidates,
     describe_fault,
@@ -63,8 +64,8 @@ def test_creates_surround_the_fault():
             "warren_load_fault_target to",
         ),
         (
-            {"seconds": 3601},
-            "warren_load_fault_seconds is 3601, but a fault can last at most 3600 s: use a shorter time",
+            {"seconds": MAX_DURATION + 1},
+            f"warren_load_fault_seconds is '3601.0': give a time from 0.1 seconds to {MAX_DURATION:g} seconds",
         ),
     ],
 )
@@ -73,6 +74,14 @@ def test_what_is_refused_at_once(given, sentence):
     assert len(errors) == 1
     assert errors[0].startswith(sentence)
     assert errors[0].endswith(".")
+
+
+def test_a_slow_clock_cannot_stretch_a_fault_beyond_the_limit():
+    public = Public({"warren_load_clock_factor": 0.01})
+    fault_plan(public, "leader", 1, 50, 0, "")
+    assert public.errors == [
+        "warren_load_clock_factor makes the fault last 4500 s, but the limit is 3600 s: set warren_load_fault_seconds."
+    ]
 
 
 def test_the_only_manager_is_cut_off_for_longer_than_the_timeout_for_nodes():
