@@ -92,10 +92,11 @@ options:
       The run's folder on the generator, from which samples and the journal are fetched. If it is omitted, nothing is
       fetched.
     type: str
-  _lives:
-    description: Private to the collection. When the workers' hosts saw each container start and end, by container id.
-    type: dict
-    version_added: 0.9.0
+  _samplers:
+    description: Private to the collection. The samplers' results, from which the histories of misses take their events.
+    type: list
+    elements: dict
+    version_added: 0.11.0
   _verdict:
     description: Private to the collection. The C(judgement) of C(results.json), if the caller has reached it.
     type: dict

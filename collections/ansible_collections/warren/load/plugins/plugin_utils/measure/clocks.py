@@ -30,6 +30,7 @@ TIME_PATHS = (
     "rows.*.cpu_wait",
     "rows.*.counters.*",
     "rows.*.began",
+    "rows.*.log.error_groups.*.at",
     "sites.*.at",
     "containerd.since",
     "containerd.until",

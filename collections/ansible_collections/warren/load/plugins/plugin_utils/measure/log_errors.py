@@ -76,6 +76,14 @@ def first_unexplained(row: ProcessRow) -> str:
     return next((group.first for group in groups(row) if not (group.step or group.defect)), "")
 
 
+def unexplained(sampled: Sequence[ErrorGroup], measurements: Measurements) -> list[ErrorGroup]:
+    """Return those of a sampler's groups that no step or known defect explains. attributed() has decided that."""
+    decided = (group for row in measurements.resources.nodes for group in row.log.error_groups)
+    steps, defect_by_kind = list(_steps(measurements)), {group.kind: group.defect for group in decided if group.defect}
+    with_causes = (_with_cause(group, steps, defect_by_kind) for group in sampled)
+    return [group for group in with_causes if not (group.step or group.defect)]
+
+
 def _steps(measurements: Measurements) -> Iterator[_Step]:
     for key, step in kills(measurements).items():
         step = load(KillContainersResult, step)
@@ -98,6 +106,6 @@ def _merged(sampled: Sequence[ErrorGroup]) -> list[ErrorGroup]:
     merged: dict[tuple[str, ...], ErrorGroup] = {}
     for group in sampled:
         total = merged.setdefault((group.peer, group.kind, group.step, group.defect), group | ErrorGroup(count=0))
-        total.container = ABSENT
+        total.container = total.at = ABSENT
         total.count = (total.count or 0) + (group.count or 0)
     return list(merged.values())

@@ -59,4 +59,4 @@ class ErrorKinds:
             return FAILED_PULL if _PULL.search(error) else FAILED_START, container
         matching = (kind for kind, pattern in _KINDS.items() if pattern.search(error))
         kind = next((kind for kind in matching if kind != STOP_RACE or container in self._stopping), "")
-        return kind, container if kind else ""
+        return kind, container

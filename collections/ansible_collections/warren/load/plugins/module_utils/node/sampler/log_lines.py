@@ -11,7 +11,7 @@ The scheduler and reconciler run on every manager, and followers refuse their wr
 separately as ``refused``, because every healthy cluster logs hundreds of them.
 
 Errors are also grouped by the manager that could not be reached, or by their kind and container, so that the controller
-can match them with a fault, a step or a known defect. All other errors form one group, which no limit can displace.
+can match them with a fault, a step, a known defect or a history. Beyond a limit, the errors of a kind share a group.
 
 Warren passes on all output of an embedded containerd as errors. Those lines are not Warren's, and are left out.
 
@@ -168,10 +168,13 @@ class LevelCounts:
     start_errors: StartErrors = field(default_factory=StartErrors)
     error_kinds: ErrorKinds = field(default_factory=ErrorKinds)
     error_groups: dict[GroupKey, tuple[int, str]] = field(default_factory=dict)  # the count and the first line
-    groups_by_kind: Counter[str] = field(default_factory=Counter)
+    groups_by_kind: Counter[tuple[str, bool]] = field(default_factory=Counter)  # and by whether they have a peer
+    offset: int = 0  # where the last line ended, as log_times.Growth counts
+    first_ends: dict[str, int] = field(default_factory=dict)  # the offset of each group's first line, by that line
 
     def add(self, line: bytes) -> None:
         """Classify a log line by level, and count it."""
+        self.offset += len(line) + 1
         if b"embedded-containerd" in line and RELAYED.search(line):
             self.size = max(0, self.size - len(line) - 1)
             return
@@ -203,13 +206,14 @@ class LevelCounts:
     def _group_error(self, line: bytes, *, is_failed_start: bool) -> None:
         text, peer = line.decode("utf-8", "replace").rstrip(), peer_of(line)
         kind, container = ("", "") if peer else self.error_kinds.classify(text, is_failed_start=is_failed_start)
-        group = GroupKey(peer, kind, container)
-        if group not in self.error_groups and self.groups_by_kind[kind] >= (MAX_CONTAINERS if kind else MAX_PEERS):
+        group, bucket = GroupKey(peer, kind, container), (kind, bool(peer))
+        if group not in self.error_groups and self.groups_by_kind[bucket] >= (MAX_PEERS if peer else MAX_CONTAINERS):
             group = GroupKey(kind=kind)
         if group not in self.error_groups:
-            self.groups_by_kind[kind] += 1
+            self.groups_by_kind[bucket] += 1
         count, first_line = self.error_groups.get(group) or (0, format_line(text))
         self.error_groups[group] = count + 1, first_line
+        self.first_ends.setdefault(first_line, self.offset)
 
     def ending(self) -> list[str]:
         return [format_line(line.decode("utf-8", "replace")) for line in self.last_lines]
@@ -230,7 +234,7 @@ class LevelCounts:
             first_warning=self.first.get("warning"),
             first_refused=self.first.get("refused"),
             crash=[format_line(line) for line in self.crash.lines] or ABSENT,
-            error_groups=groups if self.error_groups.keys() - {GroupKey()} else ABSENT,
+            error_groups=groups or ABSENT,
             size=measurement(self.size / 1024, "KB", 1, 1),
             longest=LongestLine(bytes=len(self.longest), text=longest),
         )
@@ -292,6 +296,7 @@ def count_since(begin: LogPosition) -> LevelCounts | None:
             return counts
         snapshots = [FileSnapshot(*fields) for fields in begin.held]
         current_file_snapshot = snapshots[-1]
+        counts.offset = current_file_snapshot.size
         rotated = rotated_files(begin.path)
         for file in rotated:
             try:
@@ -385,6 +390,7 @@ def _count(stream: IO[bytes], counts: LevelCounts) -> None:
         chunk = stream.read(CHUNK)
         if not chunk:
             break
+        counts.offset += chunk.count(b"\0")
         chunk = chunk.replace(b"\0", b"")  # a log that was truncated while open without O_APPEND starts with NUL bytes
         counts.size += len(chunk)
         lines = (partial_line + chunk).split(b"\n")

@@ -12,7 +12,7 @@ from ...records.measurements.processes import Counters, HostedContainers, Metric
 from ...records.record import NULL
 from ..processes.targets import Target
 from ..system import journald, process_table
-from . import counters, disk_and_network, heartbeat_errors, open_files, resource_sampling, rising_usage
+from . import counters, disk_and_network, heartbeat_errors, log_times, open_files, resource_sampling, rising_usage
 from .growth_rates import MIN_COUNT_WINDOW, MIN_MEMORY_WINDOW, count_growth, memory_growth, values_at
 from .row_figures import measurement, megabytes
 from .series_files import ProcessSeries, read_metric
@@ -93,6 +93,7 @@ def row_from_samples(
                 resource_sampling.CPU_WAITED,
                 resource_sampling.CPU_IDLE,
                 resource_sampling.CPU_USED,
+                log_times.METRIC,
                 *disk_and_network.METRICS,
             )
             and name not in (*resource_sampling.CONTAINERS, heartbeat_errors.METRIC, open_files.CONNECTIONS)

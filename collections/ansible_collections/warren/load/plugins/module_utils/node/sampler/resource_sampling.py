@@ -31,7 +31,7 @@ from ..containers import containerd_events, containers
 from ..processes.targets import Target, find, serves_metrics_page
 from ..state import state_folder
 from ..system import process_table
-from . import captures, data_folder, disk_and_network, heartbeat_errors, metrics_page, open_files
+from . import captures, data_folder, disk_and_network, heartbeat_errors, log_times, metrics_page, open_files
 
 if TYPE_CHECKING:
     from types import FrameType
@@ -90,6 +90,7 @@ class SamplingOptions(TypedDict, total=False):
     syncs: dict[str, list[float]]  # each manager's disk sync durations in ms, measured before the load (sampler only)
     round_trips: dict[str, float]  # round-trip time in ms to each peer, measured before the load (sampler only)
     worker_logs: dict[str, str]  # the log file of each worker that has one (sampler only)
+    log_files: dict[str, str]  # likewise for each process (sampler only)
     hybrids: list[str]  # the managers that also run containers (sampler only)
     sockets: dict[str, str]  # the containerd of each process that runs containers (sampler only)
     cpu_seconds: float  # the duration of a CPU profile (profiler only)
@@ -142,6 +143,7 @@ class Sampler:
         self.scrape = scrape
         self.captures = captures.Captures(folder, {})
         self.worker_logs: dict[str, heartbeat_errors.Follower] = {}
+        self.log_files: dict[str, log_times.Growth] = {}
         self.hybrids: list[str] = []
         self.rounds = 0
         self.scrapes = 0
@@ -168,7 +170,7 @@ class Sampler:
                 self._record_unreadable(PROCESS_TABLE, state, [str(error)])
         rows.append(self._usage_line(now, OWN, process_table.usage(os.getpid())))
         self._write(self._resources, "".join(rows))
-        self._write(self._metrics, self._contention_lines(now) + self._heartbeat_lines())
+        self._write(self._metrics, self._contention_lines(now) + self._log_lines())
         self._start_captures()
         if pages:
             self.rounds += 1
@@ -405,13 +407,12 @@ class Sampler:
             f"{now:.2f},{csv_cells.format_cell(state.target.name)},{name},{value}\n" for name, value in values
         )
 
-    def _heartbeat_lines(self) -> str:
-        """Return a metrics.csv line for each worker that has logged a failed heartbeat since the last sample."""
-        return "".join(
-            f"{time.time():.2f},{csv_cells.format_cell(name)},{heartbeat_errors.METRIC},{log.count}\n"
-            for name, log in self.worker_logs.items()
-            if log.poll()
-        )
+    def _log_lines(self) -> str:
+        """Return the metrics.csv lines for the logs that have grown or got a failed heartbeat since the last sample."""
+        changes = [(name, heartbeat_errors.METRIC, log.count) for name, log in self.worker_logs.items() if log.poll()]
+        changes += [(name, log_times.METRIC, log.total) for name, log in self.log_files.items() if log.poll()]
+        now = time.time()
+        return "".join(f"{now:.2f},{csv_cells.format_cell(name)},{metric},{value}\n" for name, metric, value in changes)
 
     def _contention_lines(self, now: float) -> str:
         """Return metrics.csv lines with the CPU contention counters.
@@ -509,6 +510,7 @@ def main(arguments: list[str]) -> int:
     sampler.worker_logs = {
         name: heartbeat_errors.Follower(log) for name, log in settings.get("worker_logs", {}).items()
     }
+    sampler.log_files = {name: log_times.Growth(log) for name, log in settings.get("log_files", {}).items()}
     sampler.sockets = settings.get("sockets", {})
     if settings.get("images"):
         sampler.watch_containers()

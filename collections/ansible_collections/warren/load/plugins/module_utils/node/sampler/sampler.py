@@ -35,6 +35,7 @@ from . import (
     disk_and_network,
     fleet_stats,
     log_lines,
+    log_times,
     resource_sampling,
     retention,
     worker_output,
@@ -88,13 +89,14 @@ def start(
     log_paths = {target.name: _log_location(target) or "" for target in targets}
     hybrids = [target.name for target in targets if is_hybrid(target)]
     workers = [target for target in targets if target.kind == "worker" or target.name in hybrids]
-    worker_logs = {target.name: log_paths[target.name] for target in workers}
+    log_files = {name: path for name, path in log_paths.items() if os.path.isfile(path)}
     for target in workers:
         stderr = worker_output.stderr_file(find(target)[0], log_paths[target.name])
         log_paths[worker_output.STDERR.format(target.name)] = stderr
     settings = {
         "hybrids": hybrids,
-        "worker_logs": {name: path for name, path in worker_logs.items() if os.path.isfile(path)},
+        "worker_logs": {target.name: log_files[target.name] for target in workers if target.name in log_files},
+        "log_files": log_files,
         "sockets": dict(sockets or {}),
         "run_id": run_id,
         "memory_limits": dict(memory_limits or {}),
@@ -340,10 +342,13 @@ def _add_log(row: ProcessRow, data: _SamplerData, target: Target) -> log_lines.L
     """Add a summary of the process's log to its row. Return the log's counts, or None if it cannot be read."""
     log_start = data.log_positions.get(target.name)
     counts = log_lines.count_since(log_start) if log_start is not None else None
-    if counts is None:
+    if log_start is None or counts is None:
         row.log = NULL
         return None
     log = counts.row()
+    times = log_times.of_first_errors(counts, log_start, data.metrics_file, target.name)
+    for group in log.error_groups:
+        group.at = times.get(group.first)
     if row.ended:
         log.last_lines = counts.ending()
     if counts.unreadable:

@@ -47,7 +47,8 @@ class ErrorGroup(Record):
     step: t.Annotated[str, Doc("The step that explains these errors.")] = ABSENT
     defect: t.Annotated[str, Doc("The known defect that explains these errors.")] = ABSENT
     first: str = ABSENT
-    container: t.Annotated[str, Doc("Only in a sampler's result.")] = ABSENT
+    container: t.Annotated[str, Doc("The first id in the lines. Only in a sampler's result.")] = ABSENT
+    at: t.Annotated[Moment, Doc("The Unix time of the first line. Only in a sampler's result.")] = ABSENT
 
 
 class LongestLine(Record):

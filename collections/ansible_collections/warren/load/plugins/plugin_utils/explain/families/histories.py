@@ -8,16 +8,17 @@ from __future__ import annotations
 import itertools
 import math
 import typing as t
-from collections import Counter, defaultdict
+from collections import defaultdict
 
 from ....module_utils.judge.cause_evidence import objective_id
+from ....module_utils.node.sampler.error_kinds import FAILED_PULL, FAILED_START
+from ....module_utils.node.sampler.start_errors import ID_CHARS
 from ....module_utils.records.events import WrongReply
-from ....module_utils.records.figures import Real, Whole
 from ....module_utils.records.measurements.checks import RunReplies
-from ....module_utils.records.record import ABSENT, Record
+from ....module_utils.records.record import ABSENT
+from ....module_utils.text.untrusted import UUID
 from ...measure.calls.replay import ROUTINE, Replay, some_ids, time_of
-from ...measure.log_errors import first_unexplained
-from ...measure.processes.process_figures import worker_rows
+from ...measure.log_errors import unexplained
 from ...results.history_entries import (
     AuditEntry,
     CountEntry,
@@ -31,10 +32,11 @@ from ...results.history_entries import (
 from . import check_of, examples
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Collection, Iterator, Sequence
 
     from ....module_utils.generator.checks.writes import WrittenService
     from ....module_utils.judge.model import Judgement
+    from ....module_utils.records.measurements.processes import ErrorGroup
     from ....module_utils.records.measurements.tree import Measurements
     from ....module_utils.records.sampling import SamplerResult
 
@@ -42,30 +44,6 @@ MAX_ENTRIES = 40
 MAX_HISTORIES = 12
 
 _Change = t.Literal["start", "stop", "exit", "oom"]
-
-
-class Life(Record):
-    """When containerd or a hollow worker saw a container start and end."""
-
-    source: str
-    start: Real = ABSENT
-    stop: Real = ABSENT
-    end: Real = ABSENT  # by itself or by a signal
-    out_of_memory: bool = ABSENT
-    code: Whole = ABSENT
-
-
-def observed_lives(samplers: Iterable[SamplerResult]) -> dict[str, Life]:
-    """Return the lives by container id."""
-    lives: dict[str, Life] = {}
-    for result in samplers:
-        for name, stopped_at in result._stops.items():
-            lives[name] = Life(source="hollow", stop=stopped_at)
-        for name, (_node, exited_at) in result._exits.items():
-            lives[name] = Life(source="hollow", end=exited_at)
-        for name, start, end, code, out_of_memory in result.containerd.lives:
-            lives[name] = Life(source="containerd", start=start, end=end, out_of_memory=out_of_memory, code=code)
-    return lives
 
 
 def wrong_replies(replay: Replay) -> RunReplies:
@@ -82,22 +60,22 @@ def wrong_replies(replay: Replay) -> RunReplies:
 
 
 def build(
-    misses: Sequence[Judgement], measurements: Measurements, replay: Replay, lives: Mapping[str, Life]
+    misses: Sequence[Judgement], measurements: Measurements, replay: Replay, samplers: Sequence[SamplerResult]
 ) -> dict[str, ExampleHistory]:
-    """Return the histories by the id of the judgement. ``lives`` is from observed_lives()."""
+    """Return the histories by the id of the judgement. The samplers' times are on the generator's clock."""
     histories: dict[str, ExampleHistory] = {}
     for judgement in misses:
         check = check_of(judgement.get("defect") or objective_id(judgement))
         example = (
             check.example(examples.Missed(judgement, measurements, replay)) if len(histories) < MAX_HISTORIES else None
         )
-        if example and (history := _history(example, measurements, replay, lives)):
+        if example and (history := _history(example, measurements, replay, samplers)):
             histories[judgement["id"]] = history
     return histories
 
 
 def _history(
-    example: examples.Example, measurements: Measurements, replay: Replay, lives: Mapping[str, Life]
+    example: examples.Example, measurements: Measurements, replay: Replay, samplers: Sequence[SamplerResult]
 ) -> ExampleHistory | None:
     service = example.service
     known = replay.history.services.get(service.id) if service else None
@@ -110,17 +88,18 @@ def _history(
     node_entries = (*replay.node_entries(shown_nodes), *replay.silence_entries(shown_nodes, example.until))
     # A silence also gives the status, so it replaces a change of status in the same poll.
     entries += {(round(time_of(entry)), entry.status, *sorted(entry.nodes)): entry for entry in node_entries}.values()
-    entries += _runtime_entries(
-        {container.id: lives[container.id] for container in containers if container.id in lives}
-    )
+    entries += _runtime_entries({container.id for container in containers}, samplers)
     entries = sorted((entry for entry in entries if time_of(entry) <= example.until), key=time_of)
     if not entries:
         return None
-    said = list(_worker_errors(nodes, measurements)) if nodes - {""} else []
     if service and example.counted:
         entries.append(_count(service, example.until, replay))
-    if example.counted and (not nodes - {""} or _lacks_records(entries[-1])):
-        said += [row for row in _manager_errors(measurements) if row not in said]  # a hybrid node is both
+    loggers = sorted(nodes - {""})
+    if example.counted and (not loggers or _lacks_records(entries[-1])):
+        # What the managers logged may explain containers that no worker was ever given.
+        loggers += [row.name for row in measurements.resources.managers if row.name not in nodes]
+    ids = {container.id for container in containers if container.came <= example.until}
+    said = [*_failed_starts(ids, measurements, samplers), *_errors(loggers, example, ids, measurements, samplers)]
     if example.found is not None:
         entries.append(AuditEntry(at=None, kind="audit", found=example.found))
     omitted = max(0, len(entries) - MAX_ENTRIES)
@@ -153,19 +132,28 @@ def _fault_entries(measurements: Measurements) -> Iterator[FaultEntry]:
             yield FaultEntry(at=fault.end, kind="fault", fault=fault.kind, node=fault.target, edge="end")
 
 
-def _runtime_entries(lives: Mapping[str, Life]) -> Iterator[RuntimeEntry]:
-    """Yield one entry for the containers that started or ended alike within a second."""
+def _observed(sampler: SamplerResult) -> Iterator[tuple[str, str, _Change, float | None, int | None]]:
+    """Yield the starts and ends of containers on a host: (id, source, change, time, exit code)."""
+    for name, stopped_at in sampler._stops.items():
+        if name not in sampler._exits:
+            yield name, "hollow", "stop", stopped_at, None
+    for name, (_node, exited_at) in sampler._exits.items():
+        yield name, "hollow", "exit", exited_at, None
+    for name, start, end, code, out_of_memory in sampler.containerd.lives:
+        yield name, "containerd", "start", start, None
+        yield (name, "containerd", "oom", end, None) if out_of_memory else (name, "containerd", "exit", end, code)
+
+
+def _runtime_entries(ids: Collection[str], samplers: Sequence[SamplerResult]) -> Iterator[RuntimeEntry]:
+    """Yield one entry for those of the containers that started or ended alike within a second."""
     groups: dict[tuple[int, str, _Change, int | None], list[tuple[float, str]]] = defaultdict(list)
-    for name, life in lives.items():
-        ending: _Change = "oom" if life.out_of_memory else "exit"
-        changes: dict[_Change, float | None] = {"start": life.start, "stop": life.stop, ending: life.end}
-        for event, at in changes.items():
-            if at is not None:
-                groups[int(at), life.source, event, life.code if event == "exit" else None].append((at, name))
+    for name, source, event, at, code in itertools.chain.from_iterable(map(_observed, samplers)):
+        if name in ids and at is not None:
+            groups[int(at), source, event, code].append((at, name))
     for (_second, source, event, code), members in groups.items():
-        ids = some_ids(name for _at, name in members)
+        named = some_ids(name for _at, name in members)
         yield RuntimeEntry(
-            at=min(members)[0], kind="runtime", source=source, event=event, code=code, ids=ids, count=len(members)
+            at=min(members)[0], kind="runtime", source=source, event=event, code=code, ids=named, count=len(members)
         )
 
 
@@ -192,22 +180,41 @@ def _lacks_records(entry: HistoryEntry) -> bool:
     return isinstance(entry, CountEntry) and sum(row.count for row in entry.records) < entry.wanted
 
 
-def _manager_errors(measurements: Measurements) -> Iterator[LoggedError]:
-    """Yield what the managers logged, which may explain containers that no worker was ever given."""
-    for row in measurements.resources.managers:
-        if text := first_unexplained(row):
-            yield LoggedError(worker=row.name, text=text, count=None)
-
-
-def _worker_errors(nodes: set[str], measurements: Measurements) -> Iterator[LoggedError]:
-    """Yield what these workers, or the fleet of hollow workers, reported."""
+def _failed_starts(
+    ids: Collection[str], measurements: Measurements, samplers: Sequence[SamplerResult]
+) -> Iterator[LoggedError]:
+    """Yield the reasons for which workers could not start these containers."""
+    prefixes = {container_id[:ID_CHARS] for container_id in ids}
+    logs = [log for sampler in samplers for log in sampler._worker_logs]
+    workers = {reason.text: log.name for log in logs for reason in log.reasons if prefixes.intersection(reason.ids)}
     for reason in measurements.failed_starts.reasons:
-        for name in sorted(nodes.intersection(reason.processes))[:1]:
-            yield LoggedError(worker=name, text=reason.text, count=reason.count)
-    for row in worker_rows(measurements.resources):
-        text = first_unexplained(row)
-        if text and row.name in nodes and not measurements.failed_starts.reasons:
-            yield LoggedError(worker=row.name, text=text, count=None)
-    if not measurements.faults.faults:  # a fault makes the workers' calls fail
-        for text, count in Counter(measurements.hollow.errors).most_common(1):
-            yield LoggedError(worker=None, text=text, count=count)
+        if reason.text in workers:
+            yield LoggedError(worker=workers[reason.text], text=reason.text, count=reason.count)
+
+
+def _errors(
+    nodes: Sequence[str],
+    example: examples.Example,
+    ids: Collection[str],
+    measurements: Measurements,
+    samplers: Sequence[SamplerResult],
+) -> Iterator[LoggedError]:
+    """Yield each node's first unexplained error from the example's time that is not about another service.
+
+    ``ids`` are the example's containers. An error whose time is unknown is left to the findings on logs.
+    """
+    service = example.service
+    since = service.create.sent if service else -math.inf
+
+    def belongs(group: ErrorGroup) -> bool:
+        if group.at is None or not since <= group.at <= example.until:
+            return False
+        if group.kind in (FAILED_PULL, FAILED_START) and measurements.failed_starts.reasons:
+            return False  # _failed_starts() has it
+        named = {group.container, *UUID.findall(group.first)}.difference(("", *nodes))
+        return not (service and named) or not named.isdisjoint((service.id, *ids))
+
+    logs = {row.name: row.log for sampler in samplers for row in sampler.rows}
+    for node in filter(logs.__contains__, nodes):
+        if group := next(filter(belongs, unexplained(logs[node].error_groups, measurements)), None):
+            yield LoggedError(worker=node, text=group.first, count=None)

@@ -16,6 +16,7 @@ from ....module_utils.records import shapes
 from ....module_utils.records.audit import RunAudit
 from ....module_utils.records.measurements.checks import LostWorkers
 from ....module_utils.records.measurements.tree import Measurements
+from ....module_utils.records.sampling import SamplerResult
 from ....module_utils.records.unreadable import UnreadableTally
 from ....module_utils.text.masking import NOTHING_KNOWN, Secrets
 from ...ansible_glue.shell import split_error
@@ -83,7 +84,7 @@ class ReportOptions(t.TypedDict):
     work_dir: t.NotRequired[str | None]
     _print: t.NotRequired[bool]
     _verdict: t.NotRequired[RunJudgement | None]
-    _lives: t.NotRequired[dict[str, histories.Life] | None]
+    _samplers: t.NotRequired[list[SamplerResult] | None]
 
 
 def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN, journal: Path | None = None) -> Results:
@@ -98,7 +99,8 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN, journal: 
     run, started, duration = _describe_run(options)
     outcome, judgement = _ruling(options)
     measurements = outcome["measurements"]
-    histories_by_id = _histories(judgement["objectives"], measurements, journal, options.get("_lives") or {})
+    samplers = shapes.load(list[SamplerResult], options.get("_samplers") or [])
+    histories_by_id = _histories(judgement["objectives"], measurements, journal, samplers)
     steps = anatomy(measurements, shapes.load(RunDescription, run), options["environment"])
     unmasked = {
         "schema": SCHEMA,
@@ -191,7 +193,7 @@ def _findings(document: Results, duration: float | None, notes: list[str], secre
 
 
 def _histories(
-    judgements: list[Judgement], measurements: Measurements, journal: Path | None, lives: Mapping[str, histories.Life]
+    judgements: list[Judgement], measurements: Measurements, journal: Path | None, samplers: list[SamplerResult]
 ) -> dict[str, ExampleHistory]:
     """Return the histories of the misses, and add what only the journal has to ``measurements``."""
     misses = [row for row in judgements if row.get("failing") and row["verdict"] in ("fail", "invalid")]
@@ -203,7 +205,7 @@ def _histories(
         measurements.replies |= wrong
     if silent := replay.silences(measurements.workers.lost_names):
         measurements.workers |= LostWorkers(silent=silent)
-    return histories.build(misses, measurements, replay, lives)
+    return histories.build(misses, measurements, replay, samplers)
 
 
 def _clock_set_back(seconds: float) -> FindingRow:

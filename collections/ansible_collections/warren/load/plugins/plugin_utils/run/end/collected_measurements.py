@@ -15,7 +15,6 @@ from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.sampling import Removal, SamplerResult
 from ....module_utils.records.shapes import load
 from ....module_utils.records.step import StepRecord
-from ...explain.families import histories
 from ...measure.containers import fleet_stats
 from ...measure.processes import process_figures
 from ...phases import PHASES
@@ -59,14 +58,10 @@ class CollectedMeasurements:
         return list(filter(None, map(self._state.collected.get, self.reporting_hosts)))
 
     @cached
-    def _samples(self) -> list[SamplerResult]:
+    def samples(self) -> list[SamplerResult]:
         """The results of the stopped samplers, on the generator's clock."""
         results = (result for host in self._collected for result in host["samplers"])
         return [load(SamplerResult, self._run.clocks.convert(result)) for result in results]
-
-    @property
-    def lives(self) -> dict[str, histories.Life]:
-        return histories.observed_lives(self._samples)
 
     @cached
     def hollow_stats(self) -> HollowStats:
@@ -74,7 +69,7 @@ class CollectedMeasurements:
 
         The file is ignored until the samplers have started, because until then it belongs to an earlier run.
         """
-        if sampled_stats := [stats for result in self._samples for stats in result.hollow]:
+        if sampled_stats := [stats for result in self.samples for stats in result.hollow]:
             return fleet_stats.merge_stats(sampled_stats)
         path = Path(self._run.hollow_dir, "stats.json")
         is_current = (
@@ -127,7 +122,7 @@ class CollectedMeasurements:
     @cached
     def resources(self) -> Resources:
         results = [load(SamplerResult, result) for result in self.started_samplers if "pid" not in result]
-        results += [result | SamplerResult(started=True) for result in self._samples]
+        results += [result | SamplerResult(started=True) for result in self.samples]
         uncertainty = max(self._run.clocks.uncertainties.values(), default=0.0)
         return process_figures.merge_sampler_results(
             results, len(self._run.settings["managers"]), self.span, uncertainty=uncertainty
@@ -162,7 +157,7 @@ class CollectedMeasurements:
             resources=self.resources,
             hollow=self.hollow_stats,
             profiles=load(ProfileReport, state.profiles),
-            samplers=self._samples,
+            samplers=self.samples,
             removed=load(list[Removal], removals),
             containers=cleanup.containers or release.containers,
             retired=cleanup._retired or release._retired,

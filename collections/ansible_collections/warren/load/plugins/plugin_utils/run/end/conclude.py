@@ -184,7 +184,7 @@ def _report(run: Run, host: StageHost) -> None:
         "findings": [*collected.findings(outcome["problems"]), *file_notes, *log_keeping.notes(run)],
         "_verdict": judgement,
         "_print": False,
-        "_lives": collected.lives if any(row.get("failing") for row in judgement["objectives"]) else None,
+        "_samplers": collected.samples if any(row.get("failing") for row in judgement["objectives"]) else None,
     }
     with run.phase("report"):
         report = host.call("report", arguments)

@@ -230,7 +230,7 @@ def test_one_worker_cannot_show_the_placement():
 
 @pytest.mark.parametrize(("tls", "expected"), [(True, ABSENT), (False, NOT_TESTED)])
 def test_only_managers_with_tls_show_that_they_can_join(tls, expected):
-    manager = {"tls": tls, "reachable": True, "voters": {"a": "", "b": ""}}
+    manager = {"name": "a", "address": "a:8080", "tls": tls, "reachable": True, "voters": {"a": "", "b": ""}}
     assert state("manager-join", {}, managers=[manager, manager]) == expected
 
 
@@ -239,7 +239,10 @@ def heartbeats(per_period, *, nodes=2, writes=0, between=(), leader=1, marks=("h
     awaited = {"measurements": {"settled": True, "running": 150, "nodes_ready": nodes}}
     steady = {"measurements": {"started": 99, "ended": 161}, "rpcs": {"UpdateService": {"answered": {"0": writes}}}}
     series = " ".join(f"{5 * at}:{at * per_period}" for at in range(40))
-    manager = {"counters": {"commits": series}, "metrics": {"warren_raft_is_leader": {"end": leader}}}
+    manager = {
+        "counters": {"commits": series},
+        "metrics": {"warren_raft_is_leader": dict.fromkeys(("start", "end", "max"), leader)},
+    }
     counts = while_steady([("await", awaited), *between, ("latency", steady)], {}, {"managers": [manager]})
     return state("heartbeats", {"defect_signs": {"heartbeats": counts}, "hollow": {"mode": "full", **hollow}}, marks)
 

@@ -11,6 +11,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.explain.families.findi
 from ansible_collections.warren.load.plugins.plugin_utils.explain.findings.evidence import Finding
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import problem_lines, render
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
+from ansible_collections.warren.load.plugins.plugin_utils.results.history_entries import LoggedError
 from ansible_collections.warren.load.tests.support.replayed_runs import replay
 
 LINE = "Failed to audit"
@@ -30,7 +31,7 @@ def test_the_first_error_of_a_worker_whose_containers_do_not_run_is_quoted_once(
         Finding("other", "problem", f"Symptom {index}.", families=["containers"]) for index in range(other_evidence)
     ]
     run["findings"] = [finding.row() for finding in (*others, *find(run))]
-    said = [{"worker": "manager-1", "text": LINE, "count": None}]
+    said = [LoggedError(worker="manager-1", text=LINE, count=None)]
     run["histories"] = {
         "containers-running": {"subject": "a", "kind": "service", "entries": [], "omitted": 0, "said": said}
     }

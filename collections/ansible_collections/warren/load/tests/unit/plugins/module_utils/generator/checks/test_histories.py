@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import time
+import uuid
 
 import pytest
 
@@ -21,6 +22,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.polling.reco
 from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 from ansible_collections.warren.load.plugins.module_utils.records import journal
 from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
+from ansible_collections.warren.load.plugins.module_utils.records.sampling import SamplerResult
 from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families import histories
 from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.replay import Replay
@@ -38,13 +40,13 @@ from ansible_collections.warren.load.tests.unit.plugins.module_utils.generator.p
 run_steps = steps.run_steps
 
 
-def history_of(objective, folder, measurements, step=""):
+def history_of(objective, folder, measurements, step="", samplers=()):
     miss = {"id": objective, "objective": objective, "step": step}
     events = list(journal.read(folder / "journal.jsonl"))
     for kind, moment in ((ev.Begins, events[0]["t"]), (ev.Ended, events[-1]["t"])):
         events += events_of([{"event": kind.TAG, "t": moment, "phase": "await"}])
     replay = Replay(events)
-    return story(histories.build([miss], load(Measurements, measurements), replay, {})[objective])
+    return story(histories.build([miss], load(Measurements, measurements), replay, samplers)[objective])
 
 
 def story_of(entries):
@@ -163,7 +165,7 @@ def test_an_objective_without_an_example_has_no_history(run_steps, tmp_path):
     run_steps(Warren())
     replay = Replay(list(journal.read(tmp_path / "journal.jsonl")))
     misses = [{"id": name, "objective": name} for name in ("manager-memory", "wrong-replies", "containers-stable")]
-    assert histories.build(misses, Measurements(), replay, {}) == {}
+    assert histories.build(misses, Measurements(), replay, []) == {}
 
 
 @pytest.mark.parametrize(
@@ -201,11 +203,60 @@ def test_the_manager_s_error_goes_with_containers_that_it_did_not_create(
                     container.image, container.actual_state = service.image, "pending"
 
     run_steps(Stuck(), {"await_2": (await_containers, await_containers.Options(RUN_ID))})
-    groups = [{"first": "Failed to stop container", "defect": "stop-reports"}, {"first": "Failed to schedule service"}]
-    log = {"first_error": groups[0]["first"], "error_groups": groups}
-    resources = {"managers": [{"name": "worker-1" if hybrid else "manager-1", "hybrid": hybrid, "log": log}]}
-    found = history_of("containers-running", tmp_path, {"resources": resources})
+    at = next(event.t for event in journal.read(tmp_path / "journal.jsonl") if isinstance(event, ev.ContainersSeen))
+    groups = [
+        {"first": "Failed to stop container", "kind": "stop-race", "defect": "stop-reports", "at": at},
+        {"first": "Failed to schedule service", "at": at},
+    ]
+    rows = [{"name": "worker-1" if hybrid else "manager-1", "hybrid": hybrid, "log": {"error_groups": groups}}]
+    samplers = [load(SamplerResult, {"rows": rows})]
+    found = history_of("containers-running", tmp_path, {"resources": {"managers": rows}}, samplers=samplers)
     assert sum("Failed to schedule service" in text for text in texts(found.whole)) == quotes
+    assert not any("Failed to stop container" in text for text in texts(found.whole))
+
+
+OURS, OTHER = (str(uuid.UUID(int=number)) for number in (1, 2))
+
+
+def logged_in_history(groups=(), reasons=(), **more):
+    """Return the errors in the history of a service that lived from 100 to 200, with the container OURS."""
+    lines = [
+        {"t": 100, "event": "create", "service": "web", "replicas": 1},
+        {"t": 100, "event": "created", "service": "web", "id": "s"},
+        {"t": 105, "event": "containers", "at": 105, "of": {"s": [OURS]}, "on": {"worker-1": [OURS]}},
+        {"t": 200, "event": "delete", "ids": ["s"]},
+    ]
+    rows = [{"name": "worker-1", "log": {"error_groups": groups}}]
+    failed_starts = {"reasons": [{**reason, "processes": ["worker-1"]} for reason in reasons]}
+    measurements = {"retired": {"container": OURS}, "resources": {"workers": rows}, "failed_starts": failed_starts}
+    sampler = load(SamplerResult, {"rows": rows, "_worker_logs": [{"name": "worker-1", "reasons": reasons}]})
+    misses = [{"id": "containers-stopped"}]
+    built = histories.build(misses, load(Measurements, measurements | more), Replay(events_of(lines)), [sampler])
+    return [error.text for error in built["containers-stopped"]["said"]]
+
+
+@pytest.mark.parametrize(
+    ("container", "at", "is_shown"),
+    [(OURS, 150, True), ("", 150, True), (OTHER, 150, False), (OURS, 210, False), ("", 90, False), (OURS, None, False)],
+    ids=["its own", "of its node", "another container", "during the cleanup", "before the create", "unknown time"],
+)
+def test_a_history_quotes_only_errors_of_its_own_time_and_subject(container, at, is_shown):
+    group = {"first": f"Failed to get container status {container}", "container": container, "at": at}
+    assert logged_in_history([group]) == [group["first"]] * is_shown
+
+
+def test_an_error_about_another_container_does_not_hide_the_history_s_own():
+    groups = [{"first": f"Failed to load {name}", "container": name, "at": 150} for name in (OTHER, OURS)]
+    assert logged_in_history(groups) == [f"Failed to load {OURS}"]
+
+
+def test_a_history_quotes_only_the_failed_starts_of_its_own_containers():
+    reasons = [{"text": f"no image for {name}", "count": 1, "ids": [name], "certain": True} for name in ("f", OURS[:8])]
+    assert logged_in_history(reasons=reasons) == [reasons[1]["text"]]
+
+
+def test_the_errors_of_the_whole_fleet_are_in_no_history():
+    assert logged_in_history(hollow={"errors": {"Heartbeat: no reply within 5 s": 1}}) == []
 
 
 def test_a_count_sums_up_many_ready_nodes_and_names_the_others():

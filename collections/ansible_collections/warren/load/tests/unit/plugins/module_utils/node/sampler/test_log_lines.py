@@ -96,6 +96,7 @@ def test_since_the_mark(tmp_path):
         "first_error": "Scheduler error: one",
         "first_warning": "2026 [WARN] raft: x",
         "first_refused": None,
+        "error_groups": [{"peer": "", "kind": "", "container": "", "count": 2, "first": "Scheduler error: one"}],
         "longest": {"bytes": 20, "text": "Scheduler error: one"},
         "size": {"value": 0.1, "unit": "KB", "low": None, "high": None, "n": 1},
     }
