@@ -33,6 +33,34 @@ MOST_EXAMPLES = 3
 MAX_INDEXES = 50
 
 
+class Changes(t.NamedTuple):
+    """When polls first saw a service's surplus containers, and the ends that the run does not explain."""
+
+    service: ServiceHistory
+    arrivals: list[float]
+    ends: list[float]
+
+    @classmethod
+    def of(cls, history: RunHistory, service: ServiceHistory) -> Changes:
+        arrivals = [item.came for item in service.containers if not history.may_change(service, item.came)]
+        extra = extra_containers(history, service).total()
+        ends = [container.ended for container in history.unexcused_stops(service) if container.ended]
+        return cls(service, sorted(arrivals)[-extra:] if extra else [], ends)
+
+    @property
+    def moments(self) -> list[float]:
+        return sorted([*self.arrivals, *self.ends])
+
+    @property
+    def order(self) -> tuple[bool, bool, list[float], str]:
+        """The best example comes first: it has a fixed size, and changed the earliest."""
+        return not self.moments, self.service.is_global, self.moments, self.service.name
+
+    @property
+    def surplus_first(self) -> bool:
+        return min(self.arrivals, default=math.inf) < min(self.ends, default=math.inf)
+
+
 def check(
     events: Iterable[Event],
     desired_counts: Mapping[str, int],
@@ -46,10 +74,10 @@ def check(
     """
     history = RunHistory(events, spread.listed if spread else None)
     totals: Counter[str] = Counter()
-    examples = {"lost": list(history.lost.values()), "undeleted": list(history.undeleted.values()), "containers": []}
+    examples = {"lost": list(history.lost.values()), "undeleted": list(history.undeleted.values())}
     drops: list[tuple[float, int]] = []
     skipped: list[Slot] = []
-    changed: list[str] = []
+    changed: list[tuple[Changes, str]] = []
     for service_id, service in history.services.items():
         if service_id in history.lost or service.failing:
             continue
@@ -68,8 +96,10 @@ def check(
                 skipped += [Slot(service.name, node) for node in spread.skipped(service_id) if service.containers]
         totals.update(changed=max(ended + moved, extra.total()), ended=ended, extra=extra.total(), moved=moved)
         if ended or extra or moved:
-            changed.append(service.name)
-            examples["containers"].append(_describe(service, ended, moved, extra, spread))
+            changes = Changes.of(history, service)
+            changed.append((changes, _describe(changes, ended, moved, extra, spread)))
+    changed.sort(key=lambda change: change[0].order)
+    examples["containers"] = [text for _changes, text in changed]
     if skipped:
         examples["skipped"] = describe_skipped_nodes(skipped)
     saw_containers = any(service.containers for service in history.services.values() if not service.failing)
@@ -84,7 +114,8 @@ def check(
         creates_lost=len(history.lost),
         deletes_lost=len(history.undeleted),
         examples={kind: texts[:MOST_EXAMPLES] for kind, texts in examples.items()},
-        changed_services=indexes(changed) or ABSENT,
+        surplus_first=changed[0][0].surplus_first if changed else ABSENT,
+        changed_services=indexes(changes.service.name for changes, _text in changed) or ABSENT,
     )
 
 
@@ -118,11 +149,13 @@ def _downtime_changes(history: RunHistory, service: ServiceHistory) -> list[tupl
     return changes
 
 
-def _describe(service: ServiceHistory, ended: int, moved: int, extra: Counter[str], spread: Spread | None) -> str:
+def _describe(seen: Changes, ended: int, moved: int, extra: Counter[str], spread: Spread | None) -> str:
+    service = seen.service
     changes = [f"{ended} ended"] if ended else []
     changes += [f"{moved} moved to another node"] if moved else []
     if not service.is_global:
-        changes += [f"{pluralize(extra.total(), 'more was', 'more were')} created"] if extra else []
+        created = [f"{pluralize(extra.total(), 'more was', 'more were')} created"] if extra else []
+        changes = created + changes if seen.surplus_first else changes + created
         return f"{service.name} has {pluralize(service.replicas, 'replica')}, but {' and '.join(changes)}"
     unready_nodes = extra.keys() - spread.ready if spread else set()
     for nodes, text in (

@@ -60,6 +60,7 @@ class _Invariants(Record):
     deletes_lost: ServiceCount = ABSENT
     writes_lost: t.Annotated[Figure, Unit("services")] = ABSENT
     examples: Mapping[str, Sequence[str]] = ABSENT  # under "lost", "undeleted", "containers" and "skipped"
+    surplus_first: bool = ABSENT  # whether the first example got a container too many before any of its own ended
     changed_services: Sequence[int] = ABSENT  # their indexes
     workers_ready: t.Optional[Sequence[str]] = ABSENT  # None if the nodes were not listed
     unreadable: Sequence[Unreadable] = ABSENT
@@ -154,7 +155,7 @@ class RacingWrite(Record):
 
 class RacedService(Record):
     image: str
-    env: Mapping[str, str]
+    env: Mapping[str, str] = ABSENT
 
 
 class Race(Record):

@@ -128,11 +128,13 @@ def containers(evidence: Evidence) -> Iterator[Finding]:
     if (found.containers_changed.value or 0) <= explained:
         return
     ended, extra, moved = found.containers_ended, found.containers_extra, found.containers_moved
-    parts = [f"{pluralize(ended, 'container')} ended although nothing asked for that"] if ended else []
+    how_ended = "then ended" if extra and found.surplus_first else "ended although nothing asked for that"
+    parts = [f"{pluralize(ended, 'container')} {how_ended}"] if ended else []
     if moved:
         parts.append(f"Warren moved {pluralize(moved, 'container')} to another node")
     if extra:
-        parts.append(f"Warren created {pluralize(extra, 'container')} beyond the services' replicas")
+        created = f"Warren created {pluralize(extra, 'container')} beyond the services' replicas"
+        parts.insert(0 if found.surplus_first else len(parts), created)
     if parts:
         yield Finding(
             "containers-changed",

@@ -10,7 +10,7 @@ import typing as t
 from collections.abc import Callable, Iterable, Sequence
 
 from ....module_utils.api.errors import without_ids
-from ....module_utils.generator.checks.invariants import extra_containers
+from ....module_utils.generator.checks.invariants import Changes
 from ....module_utils.generator.checks.writes import ACKNOWLEDGED, WrittenService
 from ....module_utils.judge.cause_evidence import objective_id
 from ....module_utils.judge.model import Judgement
@@ -81,22 +81,14 @@ def _is_settled(service: WrittenService, moment: float, miss: Missed) -> bool:
 
 def first_changed(miss: Missed) -> Example | None:
     """Choose the service in which a container first ended or appeared without a reason."""
-    history, changes = miss.replay.history, []
-    for service in history.services.values():
-        if service.failing:
-            continue
-        moments = [container.ended for container in history.unexcused_stops(service) if container.ended]
-        if extra := extra_containers(history, service).total():
-            arrivals = [item.came for item in service.containers if not history.may_change(service, item.came)]
-            moments += sorted(arrivals)[-extra:]
-        if moments:
-            changes.append((service.is_global, min(moments), max(moments), service.id))
-    if not changes:
+    history = miss.replay.history
+    candidates = (Changes.of(history, service) for service in history.services.values() if not service.failing)
+    first = min(candidates, key=lambda changes: changes.order, default=None)
+    if not (first and first.moments):
         return None
-    _is_global, first, last, service_id = min(changes)
-    chosen = miss.replay.ledger.by_id[service_id]
-    until = min(last + AFTERMATH, chosen.delete_sent - 0.001)
-    return Example(chosen, since=first - AFTERMATH, until=until, counted=True)
+    chosen = miss.replay.ledger.by_id[first.service.id]
+    until = min(first.moments[-1] + AFTERMATH, chosen.delete_sent - 0.001)
+    return Example(chosen, since=first.moments[0] - AFTERMATH, until=until, counted=True)
 
 
 def refused_write(miss: Missed) -> Example | None:

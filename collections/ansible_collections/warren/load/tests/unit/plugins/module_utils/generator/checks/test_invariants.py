@@ -9,6 +9,9 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.generator.checks import invariants
 from ansible_collections.warren.load.plugins.module_utils.records.journal import intact
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
+from ansible_collections.warren.load.plugins.plugin_utils.explain.families.examples import Missed, first_changed
+from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.replay import Replay
 
 
 def check(events, desired_counts, polled_at):
@@ -120,3 +123,22 @@ def test_a_finished_rollout_excuses_only_the_stops_that_it_asked_for(retired, co
         {"t": 8, "event": "rolled-out", "converged": converged},
     ]
     assert changes(events, wanted=3)[1] == ended
+
+
+SURPLUS = [*RUNNING, came(10, "3"), polled(11, 3), polled(12, 2, "3")]
+
+
+@pytest.mark.parametrize(
+    ("events", "surplus_first", "example"),
+    [(SURPLUS, True, "1 more was created and 1 ended"), (REPLACED, False, "1 ended and 1 more was created")],
+)
+def test_changes_are_told_in_their_order(events, surplus_first, example):
+    found = check(events, {"a": 2}, 50)
+    assert (found.surplus_first, found.examples["containers"]) == (surplus_first, [f"a has 2 replicas, but {example}"])
+
+
+def test_the_first_example_is_the_service_of_the_history():
+    events = [*SURPLUS, *created("b"), came(2, "4", "5", service="b"), came(5, "6", service="b")]
+    miss = Missed({}, Measurements(), Replay(list(intact(events))))
+    assert first_changed(miss).service.name == "b"
+    assert check(events, {"a": 2, "b": 3}, 50).examples["containers"][0].startswith("b has")
