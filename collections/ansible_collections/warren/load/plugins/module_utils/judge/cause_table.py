@@ -59,7 +59,7 @@ class Cause(t.NamedTuple):
 NEED_THE_API = ("calls", "reads", "creates", "containers", "cleanup", "refusals")
 NEED_WORKERS = (
     *("containers-running", "containers-stable", "containers-stopped", "containers-died", "containerd-answers"),
-    *("containers-noticed", "containers-replaced", "start-failures", "side-effects"),
+    *("containers-noticed", "containers-replaced", "exit-states", "start-failures", "side-effects"),
     *("start-p99", "load-held", "replicas-missing", "replicas-restored", "workers-back", "worker-spread"),
     *("rollout", "capacity", "no-leftover", "left-on-hosts", "leaked-containers", "leaked-records", "failed-records"),
 )
