@@ -19,6 +19,7 @@ from ..display.wording import advice_and_command
 from ..explain.families.containers import BYSTANDERS
 from ..explain.findings.evidence import BUSY, CODE, COMMITS, PREMISE, PROFILES, Finding
 from ..measure.containers.failed_starts import leading_objective
+from ..measure.containers.kill_steps import kills
 from ..measure.entries import present_value
 from ..measure.processes import start_crashes
 from ..measure.processes.cpu_shortage import shortages_by_phase
@@ -34,8 +35,11 @@ MAX_BRIEF = 100  # the maximum length of a title that the verdict repeats
 # For each family, the setting that gives it more samples.
 _SAMPLES = {"calls": "latency_calls", "memory": "latency_seconds", "leaks": "rounds"}
 _SAMPLES |= dict.fromkeys(("reads", "creates", "containers", "cleanup"), "services")
-# The objectives that count containers which should run and do not, the most telling first.
-_OF_LOST_CONTAINERS = ("replicas-missing", "containers-running", "containers-died", "containers-stable")
+# Each tuple has objectives that may count the same containers, the most telling first.
+_OF_SAME_CONTAINERS = (
+    ("replicas-missing", "containers-running", "containers-died", "containers-stable"),
+    ("containers-noticed", "containers-replaced"),
+)
 
 
 @dataclasses.dataclass
@@ -229,9 +233,13 @@ def _repeated_objectives(rows: Sequence[Judgement], document: Results) -> set[st
         for row in rows
         if row["verdict"] == "fail" and row["value"] is not None and row["limit"] is not None
     }
+    if "containers-replaced" in counts:  # its value is a time
+        counts["containers-replaced"] = sum(step.unreplaced or 0 for step in kills(document["measurements"]).values())
     main = cause_evidence.objective_id(rows[0])
-    names = sorted((name for name in _OF_LOST_CONTAINERS if name in counts), key=lambda name: name != main)
-    repeated = {name for index, name in enumerate(names) if counts[name] in map(counts.get, names[:index])}
+    repeated: set[str] = set()
+    for alike in _OF_SAME_CONTAINERS:
+        names = sorted((name for name in alike if name in counts), key=lambda name: name != main)
+        repeated.update(name for index, name in enumerate(names) if counts[name] in map(counts.get, names[:index]))
     if main == leading_objective(document["measurements"]):  # each failed start also counts as a change
         repeated.add("containers-stable")
     table = causes.Causes(document["measurements"])

@@ -10,6 +10,7 @@ from collections.abc import Iterator
 
 from ....module_utils.api.known_defects import MANAGER_JOIN
 from ....module_utils.judge import causes
+from ....module_utils.records.measurements.tree import Measurements
 from ...ansible_glue import shell
 from ...results.model import Results
 from ..findings import cause_rules, measuring_rules, start_rules, waste_rules, worker_limit_rules
@@ -50,20 +51,31 @@ def find(document: Results) -> list[Finding]:
     return sorted(findings, key=lambda finding: SEVERITIES.index(finding.severity))
 
 
+def _given_up(phase: str, family: str, run: Measurements) -> str:
+    """Return the objective on which a failed phase gave up, or "". That objective's finding says the same."""
+    if family == "containers" and run.await_.settled is False:
+        return "containers-running"
+    unfinished = {
+        "kill_containers": run.kill_containers.unreplaced and "containers-replaced",
+        "scale": run.scale.unconverged and "scale-converged",
+        "rolling_update": run.rolling_update.unconverged and "update-finished",
+    }
+    return unfinished.get(phase) or ""
+
+
 def phases_failed(evidence: Evidence) -> Iterator[Finding]:
     for phase in evidence.phases:
         if phase["status"] == "failed":
             error, command = shell.split_error(phase.get("error") or "no reason was given")
             reason = " ".join(error.split())
             name, family = phase["name"], causes.phase_family(phase)
-            gave_up = family == "containers" and evidence.measurements.await_.settled is False
             join_failed = name == "bring-up" and evidence.measurements.manager_starts.failed_joins
             yield Finding(
                 f"phase-failed-{name}",
                 "problem",
                 f"The phase {name} failed: {reason}",
                 families=[family] if family else [],
-                objective="containers-running" if gave_up else "",
+                objective=_given_up(name, family, evidence.measurements),
                 phase=name,
                 defects=[MANAGER_JOIN.id] if join_failed else [],
                 advice="Run" if command else _LEFTOVER_ADVICE.get(name, ""),

@@ -5,8 +5,13 @@
 
 from __future__ import annotations
 
+import pytest
+
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.judge.rows import load_rows
+from ansible_collections.warren.load.plugins.module_utils.records.audit import RunAudit
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families import writes
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.findings import find
 from ansible_collections.warren.load.plugins.plugin_utils.explain.findings.evidence import Evidence
@@ -22,8 +27,8 @@ def problem_of(measurements, *objectives, phases=(), scenario="load"):
     judged = judge(measurements, {}, [ROWS[name] for name in objectives], scale="small", scenario=scenario)
     document = {
         "run": {"phases": list(phases)},
-        "measurements": measurements,
-        "audit": {},
+        "measurements": load(Measurements, measurements),
+        "audit": RunAudit(),
         "judgement": {"verdict": "fail", "objectives": judged["judgements"]},
     }
     (problem,) = problems(document, find(document))
@@ -72,8 +77,45 @@ def test_a_lost_delete_says_that_the_service_came_back():
     raced = [{"kind": "update", "fields": {"image": "b"}, **times}, {"kind": "delete", "fields": {}, **times}]
     race = {"service": "canary", "writes": raced, "record": {"image": "b"}}
     document = {
-        "measurements": {"defect_signs": {"races": {"examples": [race]}}},
+        "measurements": {
+            "defect_signs": {"races": {"examples": [race]}},
+            "defects": {"lost-updates": {"state": "seen", "note": "1 race lost a write"}},
+        },
         "judgement": {"objectives": [{"id": "fixed-lost-updates", "failing": True, "verdict": "fail"}]},
     }
     (finding,) = writes.lost_updates(Evidence(document))
     assert finding.details[-1] == "The deleted service came back: GetService then returned image b."
+
+
+def test_a_surplus_comes_before_the_stops_that_remove_it():
+    counts = {"containers_changed": 50, "containers_ended": 50, "containers_extra": 50}
+    invariants = counts | {"surplus_first": True, "examples": {"containers": ["a"]}}
+    assert problem_of({"invariants": invariants}, "containers-stable").title == (
+        "Warren created 50 containers beyond the services' replicas, and 50 containers then ended."
+    )
+
+
+def killed(unreplaced, **more):
+    time = {"value": 91, "unit": "s", "low": 91, "at_least": True}
+    return {
+        "kill_containers": {"killed": 3, "unreplaced": unreplaced, "still_running": unreplaced, "time": time} | more
+    }
+
+
+@pytest.mark.parametrize(("unnoticed", "told"), [(3, 0), (2, 1)])
+def test_killed_containers_that_warren_did_not_notice_are_told_once(unnoticed, told):
+    gave_up = {"name": "kill_containers", "status": "failed", "error": "no container has changed for 90 s"}
+    measurements = killed(3) | {"containers": {"noticed": 0, "unnoticed": unnoticed}}
+    problem = problem_of(measurements, "containers-noticed", "containers-replaced", phases=[gave_up])
+    assert problem.title.startswith(f"Warren still reported {unnoticed} dead containers")
+    assert [text[:20] for text in problem.evidence[1:]] == ["In the step `kill_co"] * told
+    assert problem.effects == []
+
+
+def test_an_exit_that_warren_misreported_after_a_worker_s_crash_is_no_second_problem():
+    ends = [{"id": "c", "signal": "SIGTERM", "state": "failed"}]
+    worker = {"name": "worker-1", "kind": "worker", "ended": True}
+    measurements = killed(0, ends=ends, exit_code=0, terminated="c", reported=1, misreported=1)
+    measurements["resources"] = {"workers": [worker], "ended": {"value": 1, "unit": "processes"}}
+    problem = problem_of(measurements, "process-stability", "exit-states")
+    assert problem.objectives == ["process-stability", "exit-states"]
