@@ -226,8 +226,8 @@ def not_stopped(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "containers-not-stopped",
             "problem",
-            f"{retired.not_stopped} of the {format_count(retired.observed, 'container')} that Warren retired still ran on "
-            f"{truncate_list(list(largest_first(retired.nodes)), 2)} {shown(retired.timeout)} s later",
+            f"{retired.not_stopped} of the {format_count(retired.observed, 'container')} that Warren retired "
+            f"still ran on {truncate_list(list(largest_first(retired.nodes)), 2)} {shown(retired.timeout)} s later",
             f"For example, {retired.example}.",
             objective="containers-stopped",
         )
