@@ -208,7 +208,8 @@ def test_a_busy_host_excuses_a_create_that_timed_out_but_none_that_was_refused(e
 @pytest.mark.parametrize(("error", "outcome"), [(TIMEOUT, "fails: a shared CPU"), ("full", "fails: creates")])
 def test_failed_creates_of_an_earlier_release_keep_their_outcome(tmp_path, error, outcome):
     row = size(440, {"cause": "creates", "of": "warren", "evidence": f"1 of 4 creates failed: {error}"}, cpu_wait=100.0)
-    stored = {"schema": 1, "run": {"id": "run"}, "environment": {}, "findings": [], "judgement": {"objectives": []}}
+    judgement = {"verdict": "pass", "green": True, "counts": {}, "summary": "", "objectives": []}
+    stored = {"schema": 1, "run": {"id": "run"}, "environment": {}, "findings": [], "judgement": judgement}
     (tmp_path / "results.json").write_text(json.dumps(stored | {"measurements": {"capacity": {"sizes": [row]}}}))
     assert capacity.outcome_text(load(tmp_path / "results.json")["measurements"]["capacity"]["sizes"][0]) == outcome
 

@@ -86,7 +86,8 @@ def test_the_gap_between_the_modules_describes_only_its_own_containers(run_phase
     for number in range(1, 11):
         name = f"wl-{RUN_ID}-{number:04d}"
         container = cluster.add_container(cluster.add_service(name, 1, began), delay=1.0)
-        events += [{"t": began, "event": kind, "service": name, "replicas": 1} for kind in ("create", "created")]
+        service = {"t": began, "service": name, "id": container.service_id, "replicas": 1}
+        events += [service | {"event": kind} for kind in ("create", "created")]
         running = {name: [container.id]} if number < 10 else {}
         events.append({"event": Polled.TAG, "at": began + number, "running": running})
     kept = journal.Journal(tmp_path / "journal.jsonl")

@@ -119,7 +119,7 @@ def test_the_problem_leads_to_the_bug(watch):
         "name": "worker-1",
         "node_id": "worker-1",
         "read": True,
-        "reasons": [reason],
+        "reasons": [{"text": "another error", "count": 1, "ids": ["other"]}],
     }
     (finding,) = judged(step, containerd, [log])[1]
     assert (

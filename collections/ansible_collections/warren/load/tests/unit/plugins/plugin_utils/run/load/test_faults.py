@@ -161,7 +161,10 @@ def test_a_fault_that_stays_stops_every_step_but_the_cleanup(tmp_path, phase, re
     ("evidence", "lost"),
     [
         ({"started": True}, []),
-        ({"started": True, "crash": {"node": "manager-2", "code": 1, "stack": [], "last_lines": []}}, ["manager-2"]),
+        (
+            {"started": True, "crash": {"node": "manager-2", "code": 1, "stack": [], "last_lines": [], "known": False}},
+            ["manager-2"],
+        ),
         ({"started": False}, ["manager-2"]),
     ],
 )
