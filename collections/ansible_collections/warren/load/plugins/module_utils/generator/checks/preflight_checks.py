@@ -22,6 +22,7 @@ from ...records import defaults
 from ...records.host_report import HostFacts, HostReport, worker_nodes
 from ...text.host_trouble import by_reason
 from ...text.units import clock, pluralize, truncate_list
+from ..polling.observing import describe_nodes
 from .worker_memory import Forecast, SpreadClaim, shortage
 
 if t.TYPE_CHECKING:
@@ -114,9 +115,12 @@ def cluster_symptoms(view: ClusterView, required: Requirements) -> Iterator[Symp
         text = f"GetClusterInfo does not list every manager as a server: {'; '.join(listings)}"
         yield symptom(WRONG_REPLY, text, "GetClusterInfo")
     if any(_worker_errors(view, required)):
-        states = ", ".join(f"{count} {status or 'without a status'}" for status, count in sorted(view.nodes.items()))
         ready = f"{len(view.workers_ready)} of {pluralize(required.workers, 'worker')} as ready"
-        yield symptom(NO_WORKERS, f"ListNodes lists {ready} ({states or 'no node at all'})", "ListNodes")
+        yield symptom(NO_WORKERS, f"ListNodes lists {ready} ({node_states(view)})", "ListNodes")
+
+
+def node_states(view: ClusterView) -> str:
+    return describe_nodes((node.name, node.role, node.status) for node in view.node_list)
 
 
 def findings(found: ClusterView, wanted: Requirements, run_id: str | None = None) -> list[str]:
@@ -181,8 +185,7 @@ def _worker_errors(view: ClusterView, required: Requirements) -> Iterator[str]:
     if not view.nodes:
         yield f"No worker is registered, so containers would never run: {remedy}."
     elif not ready:
-        states = ", ".join(f"{count} {status}" for status, count in sorted(view.nodes.items()))
-        yield f"No worker is ready (nodes now: {states}), so containers would never run: {remedy}."
+        yield f"No worker is ready (nodes now: {node_states(view)}), so containers would never run: {remedy}."
     else:
         missing_suffix = _missing_workers_suffix(ready, required)
         yield (

@@ -18,7 +18,7 @@ from ...records.measurements.services import SchedulerTick, TimelineRow
 from ...text.failure_reasons import generalise
 from ...text.units import number, pluralize
 from ..checks.placement import MAX_NODES
-from ..polling.observing import is_running, nanoseconds, ready_workers
+from ..polling.observing import describe_nodes, is_running, nanoseconds, ready_workers
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -217,7 +217,7 @@ def explain_missing(
         if node.id not in waiting_by_node and node.status == "down"
     ][:MAX_NODES]
     if nodes and not ready:
-        messages.append(f"None of {pluralize(len(nodes), 'node')} is ready.")
+        messages.append(f"No worker is ready: {describe_nodes((node.id, node.role, node.status) for node in nodes)}.")
     return messages + _describe_failures(failed)
 
 

@@ -10,19 +10,16 @@ import asyncio
 import contextlib
 import time
 import typing as t
-from collections import Counter
-from collections.abc import AsyncIterator, Coroutine
+from collections import Counter, defaultdict
+from collections.abc import AsyncIterator, Coroutine, Iterable
 
 from ...api import call_times, hollow_nodes
 from ...api.client import decode_reply, require_reply
 from ...api.errors import NoLeader, Unreachable, WarrenError, from_rpc
 from ...records.cluster_view import RunLeftovers
 from ...records.run_names import is_run_id, owning_run
-from .confirmed_lists import (
-    ConfirmedList,
-    is_revivable,
-    must_stay,
-)
+from ...text.units import truncate_list
+from .confirmed_lists import ConfirmedList, is_revivable, must_stay
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable
@@ -209,6 +206,20 @@ def _count_omissions(*replies: bytes) -> None:
 def ready_workers(nodes: list[NodeRecord]) -> list[str]:
     """Return the ids of the ready nodes on which Warren's scheduler can place containers."""
     return sorted(node.id for node in nodes if hollow_nodes.is_schedulable(node))
+
+
+def describe_nodes(nodes: Iterable[tuple[str, str, str]]) -> str:
+    """Count the workers by status, and name the other nodes with their role. Each node is an (id, role, status)."""
+    statuses, others = Counter[str](), defaultdict[str, list[str]](list)
+    for name, role, status in nodes:
+        if role in hollow_nodes.SCHEDULABLE_ROLES:
+            statuses[status or "without a status"] += 1
+        else:
+            others[f"the role {role}" if role else "no role"].append(name)
+    texts = [", ".join(f"{count} {status}" for status, count in sorted(statuses.items()))] if statuses else []
+    for role, names in sorted(others.items()):
+        texts.append(f"{truncate_list(names)} {'have' if names[1:] else 'has'} {role}, which gets no containers")
+    return "; ".join(texts) or "no node at all"
 
 
 def count_by_run(services: list[ServiceRecord], containers: list[ContainerRecord]) -> dict[str, RunLeftovers]:

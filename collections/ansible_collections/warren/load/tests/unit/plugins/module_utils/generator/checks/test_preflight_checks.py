@@ -23,6 +23,8 @@ from ansible_collections.warren.load.plugins.module_utils.records.shapes import 
 RAFT = {f"manager-{number}": f"10.0.0.{number}:7946" for number in (1, 2, 3)}
 WANTED = Requirements(workers=2, worker_names=["worker-1", "worker-2"], listed=True, image="registry.k8s.io/pause:3.9")
 
+DOWN = {"name": "worker", "role": "worker", "status": "down", "held": 0}
+
 
 def manager(number: int, **other: Any) -> dict[str, Any]:
     return {
@@ -83,7 +85,7 @@ def test_a_fit_cluster() -> None:
     [
         ({"workers_ready": [], "nodes": {}}, {}, "No worker is registered, so containers would never run: start"),
         (
-            {"workers_ready": [], "nodes": {"down": 2}},
+            {"workers_ready": [], "nodes": {"down": 2}, "node_list": [DOWN, DOWN]},
             {},
             "No worker is ready (nodes now: 2 down), so containers would never run: start",
         ),

@@ -136,7 +136,7 @@ def test_without_a_ready_worker_there_is_no_use_in_waiting(run_phase, cluster, m
     ran = run_phase(await_containers, OPTIONS, deadline=10)
     assert ran.reporter.ended_early == "no worker has been ready for 0 s"
     assert ran.measurements["duration"] < 5
-    assert any(sentence.startswith("None of 2 nodes is ready.") for sentence in ran.measurements["missing"])
+    assert any(sentence.startswith("No worker is ready: 2 down.") for sentence in ran.measurements["missing"])
     assert "running, 0 placed on nodes, 0 of 2 nodes ready" in ran.status["text"]
 
 

@@ -178,3 +178,11 @@ def test_the_role_is_named_if_only_hybrid_nodes_could_get_the_containers(roles, 
     nodes = [node(f"{role}-1", role=role) for role in roles]
     messages = await_report.explain_missing([], nodes, unscheduled=9, lost=0, silent=90.0, now=0.0)
     assert ("Every ready node has the role hybrid, and none the role worker." in messages) == is_named
+
+
+def test_a_ready_node_that_is_no_worker_is_named_with_its_role():
+    manager = node()
+    manager.role = "manager"
+    assert missing([], [manager], unscheduled=1)[-1] == (
+        "No worker is ready: worker-1 has the role manager, which gets no containers."
+    )

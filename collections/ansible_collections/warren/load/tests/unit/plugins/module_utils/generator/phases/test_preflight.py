@@ -96,3 +96,11 @@ def test_why_nobody_answers(cluster):
     options = preflight.Options(listed=True, hosts=[{"name": "manager-1", "unreachable": True}])
     with pytest.raises(ValueError, match="limactl start manager-1"):
         asyncio.run(preflight.run(opened, options))
+
+
+def test_a_ready_node_that_is_no_worker_is_refused_with_its_role(cluster):
+    cluster.nodes[0].role = "manager"
+    role = "worker-1 has the role manager, which gets no containers"
+    with pytest.raises(ValueError, match=rf"No worker is ready \(nodes now: {role}\)") as refusal:
+        look(cluster, preflight, preflight.Options())
+    assert refusal.value.returned["_symptom"]["text"] == f"ListNodes lists 0 of 1 worker as ready ({role})"
