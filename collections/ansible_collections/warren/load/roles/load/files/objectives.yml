@@ -589,7 +589,7 @@
   traits: [late-work, final-check]
   scorecard: {load: replicas, services: replicas}
   folded: true
-  if_missed: "The services need {limit}, but at one point had {value} running"
+  if_missed: "The services need {limit}, but {value} started and kept running"
   sentence: Every requested container starts before the deadline, and keeps running until its service is deleted, unless a fault hits its node.
   junit_name: Every container that was asked for runs before the deadline, and goes on running until its service is deleted, except during a fault.
   source: "load testing guide, Overview: Cluster stability; Troubleshooting: Services created but tasks not scheduled"
