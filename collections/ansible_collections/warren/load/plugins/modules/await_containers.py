@@ -83,6 +83,11 @@ options:
     description: Private to the collection. The pid file of the hollow workers on this host, beside which is their log.
     type: path
     version_added: 0.10.0
+  _pulls_images:
+    description: Private to the collection. Whether any worker is real, so that a container may wait for its image.
+    type: bool
+    default: true
+    version_added: 0.11.0
 """
 
 EXAMPLES = r"""

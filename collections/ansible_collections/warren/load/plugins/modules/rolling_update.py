@@ -40,6 +40,11 @@ options:
     type: bool
     default: false
     version_added: 0.6.0
+  _pulls_images:
+    description: Private to the collection. Whether any worker is real, so that a container may wait for its image.
+    type: bool
+    default: true
+    version_added: 0.11.0
 """
 
 EXAMPLES = r"""

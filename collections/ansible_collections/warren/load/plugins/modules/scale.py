@@ -30,6 +30,11 @@ options:
       count at creation.
     type: str
     default: double
+  _pulls_images:
+    description: Private to the collection. Whether any worker is real, so that a container may wait for its image.
+    type: bool
+    default: true
+    version_added: 0.11.0
 """
 
 EXAMPLES = r"""

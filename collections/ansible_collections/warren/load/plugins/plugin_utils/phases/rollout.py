@@ -89,7 +89,8 @@ class RolloutPhase(Phase[RolloutResult], abc.ABC):
 
     def arguments(self, options: StepOptions) -> Arguments:
         stop_seconds = 0.0 if options["step"].get("defers_stops") else max_stop_seconds(options)
-        return {"interval": max(MIN_POLL, POLL / timing.speed_up(options)), "stop_timeout": stop_seconds}
+        interval = max(MIN_POLL, POLL / timing.speed_up(options))
+        return {"interval": interval, "stop_timeout": stop_seconds, "_pulls_images": options["real_workers"]}
 
     def deadline(self, options: StepOptions) -> float:
         """Return the step's deadline in seconds: ``await_deadline``, scaled up if resizing has added containers."""

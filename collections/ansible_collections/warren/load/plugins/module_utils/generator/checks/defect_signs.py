@@ -13,6 +13,7 @@ import typing as t
 from collections import Counter
 
 from ...records.measurements.checks import Commands, DefectSigns, FirstPlacement
+from ..polling.stray_records import listed_nodes
 from .container_history import RunHistory
 from .ledger import FAULT_PHASES, Ledger
 
@@ -32,11 +33,14 @@ def first_placement(events: Sequence[Event], workers: Iterable[NodeRecord], fore
     first_fault_at = min((event.t for event in events if event.phase in FAULT_PHASES), default=math.inf)
     replicas_by_node, previous_node = Counter[str](), set[str]()
     services = spread = 0
+    listed = listed_nodes(events)
     for service in RunHistory(events).services.values():
         if service.is_global or service.failing:
             continue
         changed_at = min(first_fault_at, service.edited, *(rollout.began for rollout in service.rollouts))
         initial = service.containers[: service.replicas]
+        # A node that never existed is a wrong reply, and says nothing about the spread.
+        initial = [container for container in initial if container.node in listed or not listed]
         if placed_on := [container.node for container in initial if container.node and container.came < changed_at]:
             replicas_by_node.update(placed_on)
             services += 1

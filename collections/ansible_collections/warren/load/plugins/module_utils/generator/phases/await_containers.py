@@ -32,6 +32,7 @@ from ..engine.status import with_brief
 from ..polling.observing import ENDED, Observer, check_positive, check_run_id, is_running, nanoseconds, ready_workers
 from ..polling.record_watch import Changes, watched_records
 from ..polling.retries import Retries
+from ..polling.stray_records import StrayRecords
 from ..timing.probe_services import ProbeServices, check_probes
 from ..timing.slow_calls import profile_probes_if_slow
 from ..workload import CAP
@@ -85,6 +86,7 @@ class Options:
     clock_factor: float = defaults.CLOCK_FACTOR
     check_mode: bool = False
     _hollow_workers: str | None = None
+    _pulls_images: bool = True
 
     def __post_init__(self) -> None:
         check_run_id(self.run_id)
@@ -96,6 +98,10 @@ class Options:
     @property
     def hollow_workers(self) -> str | None:
         return self._hollow_workers
+
+    @property
+    def pulls_images(self) -> bool:
+        return self._pulls_images
 
     def owns(self, name: str) -> bool:
         """Return whether the phase waits for the service with this name."""
@@ -362,6 +368,7 @@ class _Wait:
         self._workers = _WorkerMonitor(self._observer, reporter, self._changes)
         self.unplaced = Unplaced()
         self.reports = HollowReports(options.hollow_workers)
+        self.strays = StrayRecords(cluster, reporter)
         self.settled = False
         self.longest_interval = options.interval
         self.duration = 0.0
@@ -423,6 +430,7 @@ class _Wait:
         table.append(samples.lines(_sample_row(record, self.demands, self.stamps, tracker) for record in newly_running))
         self._retries.answered()
         self._changes.take(watched_records(records, self._options.run_id), time.time())
+        await self.strays.check(tracker.records.values())
         if self.awaited.any_global:
             self.demands, self.stamps = self.awaited.demands_on(await self._observer.nodes())
             self.expected = self._pace.expected = self.awaited.count_expected(self.demands)
@@ -440,7 +448,7 @@ class _Wait:
 
     async def _reason_to_give_up(self) -> str | None:
         """Poll the nodes if due, and return the first reason to give up, or None."""
-        reason = await self._workers.poll() or self._retries.gone()
+        reason = await self._workers.poll() or self._retries.gone() or self.strays.reason
         if reason or self.settled:
             return reason
         tracker = self.tracker
@@ -449,7 +457,8 @@ class _Wait:
         if self.reports.ignored:
             self._reporter.event(self.reports.ignored)
             return "the hollow workers' reports had no effect"
-        return self._pace.reason_to_give_up(tracker.running, tracker.placed, tracker.pulling_count)
+        pulling = tracker.pulling_count if self._options.pulls_images else 0
+        return self._pace.reason_to_give_up(tracker.running, tracker.placed, pulling)
 
     def _report_progress(self, *, now: bool) -> None:
         running = self.tracker.running
@@ -514,7 +523,8 @@ def _measurements(
     if capped and create_seconds >= (scheduler.duration.value or 0.0) / 2:
         scheduler.rate.capped = CAP
     sentences = [] if wait.settled else _why_missing(wait, nodes, times.unscheduled)
-    by_node = Counter(record.node_id for record in tracker.records.values() if record.desired_state == "running")
+    placed = (record for record in tracker.records.values() if record.id not in wait.strays.ids)
+    by_node = Counter(record.node_id for record in placed if record.desired_state == "running")
     counts = AwaitResult(
         expected=wait.expected,
         lost=len(wait.awaited.lost),
@@ -560,9 +570,11 @@ def _why_missing(wait: _Wait, nodes: list[NodeRecord] | None, unscheduled: int) 
     placed_services = {slot.service for slot in placed_slots}
     skipped = [slot for slot in wait.demands.keys() - placed_slots if slot.service in placed_services]
     sentences = [describe_ignored_reports(wait.reports.ignored)] if wait.reports.ignored else []
+    sentences += [f"{wait.strays.reason}."] if wait.strays.reason else []
     sentences += describe_skipped_nodes(skipped)
+    explained = wait.reports.ignored_ids | wait.strays.ids
     return sentences + explain_missing(
-        [record for record in wait.tracker.records.values() if record.id not in wait.reports.ignored_ids],
+        [record for record in wait.tracker.records.values() if record.id not in explained],
         nodes,
         unscheduled=unscheduled - len(skipped),
         lost=len(wait.awaited.sizes.keys() - wait.awaited.stamps.keys()),

@@ -15,7 +15,7 @@ from collections import Counter
 
 from ...api.errors import text_of
 from ...records import defaults
-from ...records.events import CREATE_OUTCOMES, Capped, CreateAmbiguous, CreateSent
+from ...records.events import CREATE_OUTCOMES, Capped, CreateAmbiguous, CreateSent, NodesChanged
 from ...records.figures import Figure, Spread
 from ...records.measurements.services import CreateResult
 from ...records.record import NULL
@@ -31,7 +31,7 @@ from ..polling.observing import Observer, check_positive, check_run_id, most_fre
 from ..polling.retries import Retries
 from ..timing.slow_calls import SlowCalls
 from ..timing.timed_reads import TimedReads
-from ..workload import CAP, GLOBAL, Workload, workload
+from ..workload import CAP, Workload, workload
 from .early_sightings import Poller
 
 if t.TYPE_CHECKING:
@@ -202,10 +202,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> CreateR
     # Find the leader and connect to it before any timing starts.
     await Retries(reporter)(lambda: cluster.leader(options.service_deadline))
     service_mix = options.workload()
-    nodes = 0
-    if any(kind.mode == GLOBAL for kind in service_mix.kinds):
-        nodes = len(ready_workers(await Retries(reporter)(Observer(cluster).nodes)))
-    creator = _Creator(cluster, options, reporter, service_mix, nodes)
+    nodes = await Retries(reporter)(Observer(cluster).nodes)
+    # A node that leaves before the next list must not look like one that never existed.
+    reporter.event(NodesChanged(to={node.id: node.status for node in nodes}))
+    creator = _Creator(cluster, options, reporter, service_mix, len(ready_workers(nodes)))
     reads = TimedReads(cluster, reporter, adding=options.services)
     poller = Poller(cluster, options.run_id, reporter)
     async with reads, poller:

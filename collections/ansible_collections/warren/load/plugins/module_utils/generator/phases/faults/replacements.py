@@ -21,6 +21,7 @@ from ...checks.side_effects import Baseline
 from ...polling.observing import ENDED, Observer, check_positive, check_run_id, is_active, is_running
 from ...polling.record_watch import Changes, watched_records
 from ...polling.retries import Retries
+from ...polling.stray_records import StrayRecords
 from ..await_pace import STANDSTILL
 from .victims import SIGTERM, Victim
 
@@ -132,7 +133,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> KillCon
     """Poll the leader until all killed containers are replaced or progress stops, and return the measurements."""
     leader = Observer(cluster, leader_only=True, time_left=reporter.time_left)
     tracker, retries, changes = ReplacementTracker(options.killed), Retries(reporter), Changes(reporter)
-    total = len(options.killed)
+    total, strays = len(options.killed), StrayRecords(cluster, reporter)
     services = [service for service in await retries(leader.services) if run_id_of(service.name) == options.run_id]
     baseline = Baseline(services, [victim["service"] for victim in options.killed])
     while True:
@@ -145,9 +146,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> KillCon
             tracker.take(records, time.time())
             changes.take(records, tracker.polled_at)
             await changes.poll_nodes(leader)
+            await strays.check(records)
         idle_seconds = tracker.polled_at - tracker.changed_at
         stall_reason = f"no container has changed for {idle_seconds:.0f} s" if idle_seconds >= STANDSTILL else None
-        reason = reporter.stopped() or retries.gone() or stall_reason
+        reason = reporter.stopped() or retries.gone() or strays.reason or stall_reason
         replaced = total - tracker.unreplaced
         text = f"{replaced} of {pluralize(total, 'killed container')} replaced"
         reporter.progress(replaced, total, "containers", text, now=bool(reason) or not tracker.unreplaced)

@@ -39,6 +39,11 @@ class Options:
     interval: float = 0.1
     stop_timeout: float = 30.0
     _own_registry: bool = False
+    _pulls_images: bool = True
+
+    @property
+    def pulls_images(self) -> bool:
+        return self._pulls_images
 
     def __post_init__(self) -> None:
         check_run_id(self.run_id)
@@ -55,7 +60,7 @@ class Options:
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> RollingUpdateResult:
     """Update the services, and return the ``rolling_update`` module's measurements."""
-    rollout = Rollout(cluster, options.run_id, options.interval, reporter)
+    rollout = Rollout(cluster, options.run_id, options.interval, reporter, pulls=options.pulls_images)
     services = await rollout.wait_for_services()
     targets = [
         RolloutTarget(service.id, rollout.size(service), rollout.size(service), options.image_after(service.image))

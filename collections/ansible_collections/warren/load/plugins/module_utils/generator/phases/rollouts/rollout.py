@@ -25,6 +25,7 @@ from ...engine import samples
 from ...polling.observing import Observer, is_running, most_frequent, ready_workers
 from ...polling.record_watch import Changes, watched_records
 from ...polling.retries import Retries
+from ...polling.stray_records import StrayRecords
 from ..await_pace import STANDSTILL, Unplaced
 from .convergence import RolloutTarget, availability, by_service, time_to_converge
 from .rollout_writes import RolloutWrites
@@ -47,12 +48,14 @@ class Rollout:
     Call ``wait_for_services()`` first. Then call ``run()`` with one RolloutTarget per service.
     """
 
-    def __init__(self, cluster: Cluster, run_id: str, interval: float, reporter: Reporter) -> None:
+    def __init__(self, cluster: Cluster, run_id: str, interval: float, reporter: Reporter, *, pulls: bool) -> None:
+        self._pulls = pulls  # whether a worker may have to pull an image
         self._cluster, self._run_id, self._interval, self._reporter = cluster, run_id, interval, reporter
         self._observer = Observer(cluster, leader_only=True, time_left=reporter.time_left)  # a follower may lag
         self._retries = Retries(reporter)
         self._changes = Changes(reporter)
         self._unplaced = Unplaced()
+        self._strays = StrayRecords(cluster, reporter)
         self._records: dict[str, list[ContainerRecord]] = {}
         self._polled_at = self._origin = time.monotonic()
         self._states: set[tuple[str, str, str]] | None = None
@@ -261,12 +264,15 @@ class Rollout:
         records = [record for record in watched if run_id_of(record.service_name)]
         self._records = by_service(records)
         self._states = {(record.id, record.desired_state, record.actual_state) for record in records}
-        # A pending container counts as activity, because its node may be pulling the image.
-        if self._states != previous_states or any(state[1:] == ("running", "pending") for state in self._states):
+        may_be_pulling = self._pulls and any(state[1:] == ("running", "pending") for state in self._states)
+        if self._states != previous_states or may_be_pulling:
             self._busy_at = self._polled_at
+        await self._strays.check(records)
 
     def _stall_reason(self) -> str | None:
-        """Return a reason to give up if no container has changed state for too long, or else None."""
+        """Return a reason to give up if no container has changed state for too long, or never will."""
+        if self._strays.reason:
+            return self._strays.reason
         idle = self._polled_at - self._busy_at
         return f"no container has changed for {idle:.0f} s" if idle >= self._stall_timeout else None
 
