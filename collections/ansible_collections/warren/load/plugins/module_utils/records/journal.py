@@ -23,6 +23,7 @@ BEGINS, ENDED = "phase-begins", "phase-ended"  # the journal events that mark th
 # When a fault affects a node, a marker file named "hit-<node>" is created next to the journal.
 FAULT_MARKER_PREFIX = "hit-"  # followed by a node's name: the fault is in effect
 FAULT_STAYS = "fault-stays"  # marker file, created next to the journal if a fault could not be undone
+GIVE_UP = ".give-up"  # after a step's key, in its folder: the file that says why the step must stop waiting
 FAULT_OVER = "fault-over"  # marker file, created next to the journal once a run's last fault has ended
 
 

@@ -29,7 +29,16 @@ from ..checks.ledger import Ledger
 from ..checks.placement import Sizes, Slot, describe_skipped_nodes, journaled_size, size_of, slot_of, slots
 from ..engine import samples
 from ..engine.status import with_brief
-from ..polling.observing import ENDED, Observer, check_positive, check_run_id, is_running, nanoseconds, ready_workers
+from ..polling.observing import (
+    ENDED,
+    Observer,
+    check_positive,
+    check_run_id,
+    down_nodes,
+    is_running,
+    nanoseconds,
+    ready_workers,
+)
 from ..polling.record_watch import Changes, watched_records
 from ..polling.retries import Retries
 from ..polling.stray_records import StrayRecords
@@ -275,11 +284,11 @@ class _ContainerTracker:
 
     def start_counts(self, demands: dict[Slot, _Demand], nodes: list[NodeRecord]) -> AwaitResult:
         """Count the wanted containers that ever ran, and those that ended without running, by node and by error."""
-        down_nodes = {node.id for node in nodes if node.status == "down"}  # Warren marks their containers as failed
+        down = down_nodes(nodes)
         failed = {
             container_id: node
             for container_id, node in self._ended_on.items()
-            if container_id not in self.running_at and node not in down_nodes
+            if container_id not in self.running_at and node not in down
         }
         ran_counts = Counter(self._ran_in_slot.values())
         errors = Counter(error for container_id in failed if (error := self._ended[container_id][1]))

@@ -18,7 +18,7 @@ from ...records.measurements.services import SchedulerTick, TimelineRow
 from ...text.failure_reasons import generalise
 from ...text.units import number, pluralize
 from ..checks.placement import MAX_NODES
-from ..polling.observing import describe_nodes, is_running, nanoseconds, ready_workers
+from ..polling.observing import describe_nodes, down_nodes, is_running, nanoseconds, ready_workers
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -180,11 +180,11 @@ def explain_missing(
     longer exist. ``silent`` is the number of seconds since the last new record, and ``now`` is a Unix time.
     """
     not_running = [record for record in records if record.desired_state == "running" and not is_running(record)]
-    down_nodes = {node.id for node in nodes or () if node.status == "down"}
+    down = down_nodes(nodes or ())
     failed = [
         record
         for record in records
-        if record.actual_state == "failed" and not (record.node_id in down_nodes and not record.error)
+        if record.actual_state == "failed" and not (record.node_id in down and not record.error)
     ]
     ready = None if nodes is None else ready_workers(list(nodes))
     messages = []

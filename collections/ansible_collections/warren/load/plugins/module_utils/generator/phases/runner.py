@@ -6,12 +6,13 @@
 
 from __future__ import annotations
 
+import asyncio
 import dataclasses
 import json
 import os
 import traceback
 import typing as t
-from contextlib import nullcontext
+from contextlib import AbstractAsyncContextManager, nullcontext
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
@@ -42,7 +43,7 @@ from ..engine.loop import Stop, run
 from ..engine.reporter import Reporter, parse_limits
 from ..libraries import lacking
 from ..polling import withdrawal
-from ..polling.observing import most_frequent
+from ..polling.observing import in_background, most_frequent
 from ..polling.record_watch import watch_nodes, watch_records
 from ..polling.retries import Retries
 from .arguments import RUN, Arguments, spec_of
@@ -55,6 +56,7 @@ if t.TYPE_CHECKING:
     OpenCluster = Callable[[], Awaitable[Cluster]]
 Options = t.TypeVar("Options", bound="DataclassInstance")
 T = t.TypeVar("T")
+GIVE_UP_INTERVAL = 1.0  # seconds between looks for the file that tells a step to stop
 
 
 def error_message(error: Exception) -> str:
@@ -170,6 +172,19 @@ def _run_or_fail(
         )
 
 
+def stopping_when_told(reporter: Reporter) -> AbstractAsyncContextManager[None]:
+    """Stop the phase if the controller writes a reason for that during the block."""
+    path = reporter.work_dir / f"{reporter.step}{journal.GIVE_UP}"
+    path.unlink(missing_ok=True)  # a resumed run has the same folder
+
+    async def watch() -> None:
+        while not path.exists():
+            await asyncio.sleep(GIVE_UP_INTERVAL)
+        reporter.stop(path.read_text(encoding="utf-8"))
+
+    return in_background(watch())
+
+
 def run_phase(
     name: str,
     phase: Callable[[Cluster, Options, Reporter], Awaitable[Mapping[str, object]]],
@@ -218,6 +233,7 @@ def run_phase(
             async with await retries(lambda: connect(params)) as cluster:
                 watching = params.get("watch_containers")
                 async with (
+                    stopping_when_told(reporter),
                     renewing(cluster, params["run_id"] if renews_claim and not module.check_mode else None),
                     withdrawal.watching(cluster, reporter, adds_nodes=params.get("dimension") == "nodes")
                     if renews_claim

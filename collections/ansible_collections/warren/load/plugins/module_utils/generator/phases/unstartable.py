@@ -17,10 +17,10 @@ from ...api.images import UNSTARTABLE
 from ...api.timers import HEARTBEAT
 from ...records.measurements.containers import UnstartableContainer, UnstartableResult
 from ...records.run_names import unstartable_name
-from ...text.units import pluralize
+from ...text.units import pluralize, truncate_list
 from ..checks.writer import Writer
 from ..checks.writes import CREATE, DELETE
-from ..polling.observing import Observer, check_run_id
+from ..polling.observing import Observer, check_run_id, down_nodes
 from ..polling.retries import Retries
 from ..workload import REPLICATED
 
@@ -82,9 +82,10 @@ class UnstartableTracker:
         self._fails_at = {service.id: fails_at for fails_at, service in services.items()}
         self._began = self._polled_at = began
         self.containers: dict[str, SeenContainer] = {}
+        self.lost_nodes: set[str] = set()  # those that are down, and had any of the containers
 
-    def take(self, records: Iterable[ContainerRecord], sent: float, answered: float) -> None:
-        """Add a poll. A record that is gone is no longer listed as live."""
+    def take(self, records: Iterable[ContainerRecord], down: set[str], sent: float, answered: float) -> None:
+        """Add a poll. A record that is gone is no longer listed as live. A node that is ``down`` reports nothing."""
         live_ids = set()
         for record in (record for record in records if record.service_id in self._fails_at):
             new = SeenContainer(record.id, self._fails_at[record.service_id], answered)
@@ -95,7 +96,10 @@ class UnstartableTracker:
                 container.state, container.listed_for = record.actual_state, max(0.0, sent - container.first_seen)
                 container.relapsed |= not container.is_live
         for container in self.containers.values():
-            container.is_live = container.id in live_ids
+            if container.node in down:
+                self.lost_nodes.add(container.node)
+            else:
+                container.is_live = container.id in live_ids
         self._polled_at = answered
 
     def _awaited(self, fails_at: str) -> list[SeenContainer]:
@@ -157,18 +161,19 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Unstart
         sent = time.monotonic()
         try:
             records = await leader.containers()
+            down = down_nodes(await leader.nodes())  # second, because Warren marks a node before its containers
         except WarrenError as error:
             retries.failed(error)
         else:
             retries.answered()
-            tracker.take(records, sent, time.monotonic())
+            tracker.take(records, down, sent, time.monotonic())
 
-    while not (tracker.is_done or reporter.stopped() or retries.gone()):
+    while not (tracker.is_done or tracker.lost_nodes or reporter.stopped() or retries.gone()):
         await poll()
         ended, total = sum(not container.is_live for container in tracker.containers.values()), len(tracker.containers)
         reporter.progress(ended, total, "containers", f"{ended} of {pluralize(total, 'failed start')} reported")
     if not tracker.is_done:
-        reporter.end_early(retries.gone() or "")
+        reporter.end_early(retries.gone() or f"Warren lists {truncate_list(sorted(tracker.lost_nodes))} as down")
     judged = UnstartableResult(finished=tracker.is_done, containers=tracker.rows())
     for service in services.values():
         reply = await writer.send(write, DELETE, service.name, {}, service.id)
@@ -176,7 +181,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Unstart
             reporter.problems.append(f"{service.name} is left to the cleanup ({reply.error})")
     drain_end = time.monotonic() + DRAIN_TIMEOUT
     await poll()
-    while not (tracker.is_drained or time.monotonic() >= drain_end or reporter.stopped()):
+    while not (tracker.is_drained or tracker.lost_nodes or time.monotonic() >= drain_end or reporter.stopped()):
         await poll()
     return judged | UnstartableResult(
         timeout=TIMEOUT,

@@ -208,6 +208,11 @@ def ready_workers(nodes: list[NodeRecord]) -> list[str]:
     return sorted(node.id for node in nodes if hollow_nodes.is_schedulable(node))
 
 
+def down_nodes(nodes: Iterable[NodeRecord]) -> set[str]:
+    """Return the ids of the nodes that are down. Warren itself marks their containers as failed."""
+    return {node.id for node in nodes if node.status == "down"}
+
+
 def describe_nodes(nodes: Iterable[tuple[str, str, str]]) -> str:
     """Count the workers by status, and name the other nodes with their role. Each node is an (id, role, status)."""
     statuses, others = Counter[str](), defaultdict[str, list[str]](list)

@@ -41,7 +41,7 @@ class StrayRecords:
         self.reason: str | None = None
 
     async def check(self, records: Iterable[ContainerRecord]) -> None:
-        """Add a poll. The nodes are listed again only if a container is on an unknown one, which may just have joined."""
+        """Add a poll. List the nodes again if a container is on an unknown one, which may just have joined."""
         pending = [record for record in records if record.actual_state == "pending" and record.node_id]
         if self._unlisted(pending):
             self._listed |= listed_nodes(journal.read(self._reporter.journal.path))

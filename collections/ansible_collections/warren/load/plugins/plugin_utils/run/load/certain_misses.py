@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find a miss that is already certain, and that would spoil a later step."""
+"""Find a miss that is already certain, and that would spoil the running step or a later one."""
 
 from __future__ import annotations
 
@@ -17,6 +17,7 @@ from pathlib import Path
 from ansible.errors import AnsibleError
 
 from ....module_utils.generator.checks import invariants
+from ....module_utils.judge.judging import Objectives
 from ....module_utils.node.processes import identity
 from ....module_utils.node.state.state_folder import StateFolderError
 from ....module_utils.records import journal
@@ -27,6 +28,7 @@ from ....module_utils.records.measurements.resources import Resources
 from ....module_utils.records.measurements.services import AwaitResult
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.shapes import load
+from ....module_utils.text.units import truncate_list
 from ...phases import phase_of
 from ...phases.await_containers import Await
 from ...phases.step import Step
@@ -60,13 +62,7 @@ class _Progress:
         return None
 
     def crashes(self) -> Measurements:
-        """Count the nodes on the controller that have ended. Those on other hosts show only through Warren."""
-        settings = self._run.settings
-        is_visible = settings["ours"] and settings["local"] and not self._run.state.faults
-        samplers = [sampler for sampler in settings["samplers"] if is_visible and sampler["host"] == self._run.host]
-        nodes = [process for sampler in samplers for process in sampler["processes"] if process["kind"] != "other"]
-        ended = sum(_has_ended(node["pid_file"]) for node in nodes if "pid_file" in node)
-        return Measurements(resources=Resources(ended=Figure(value=ended)))
+        return _as_crashes(_ended_nodes(self._run))
 
     def lost_writes(self) -> Measurements:
         waits = (load(AwaitResult, self._measured(step)) for step in self.steps if step["phase"] == Await.name)
@@ -92,6 +88,19 @@ class _Progress:
         return []
 
 
+def _ended_nodes(run: Run) -> list[str]:
+    """Return the nodes on the controller that have ended. Those on other hosts show only through Warren."""
+    settings = run.settings
+    is_visible = settings["ours"] and settings["local"] and not run.state.faults
+    samplers = [sampler for sampler in settings["samplers"] if is_visible and sampler["host"] == settings["generator"]]
+    nodes = [process for sampler in samplers for process in sampler["processes"] if process["kind"] != "other"]
+    return [node["name"] for node in nodes if "pid_file" in node and _has_ended(node["pid_file"])]
+
+
+def _as_crashes(ended: list[str]) -> Measurements:
+    return Measurements(resources=Resources(ended=Figure(value=len(ended))))
+
+
 def _has_ended(pid_file: str) -> bool:
     with contextlib.suppress(StateFolderError):
         record = identity.read_record(pid_file)
@@ -103,9 +112,10 @@ def _needs_running(step: Step) -> bool:
     return phase_of(step).needs_running(step)
 
 
+_CRASHES = "process-stability"
 # By objective: what is known of its value, and which steps its miss spoils.
 _SPOILERS: dict[str, tuple[Callable[[_Progress], Measurements], Callable[[Step], bool]]] = {
-    "process-stability": (_Progress.crashes, lambda _step: True),
+    _CRASHES: (_Progress.crashes, lambda _step: True),
     "writes-applied": (_Progress.lost_writes, lambda _step: True),
     "workers-kept": (_Progress.lost_workers, _needs_running),
     "containers-stable": (_Progress.extra_containers, lambda step: phase_of(step).exclusive),
@@ -121,8 +131,22 @@ def spoiling(run: Run, host: StageHost, group: Sequence[Step]) -> CertainMiss | 
         return CertainMiss(culprit["id"])
     objectives = run.select_objectives()
     for name, (measure, spoils) in _SPOILERS.items():
-        rows = [row for row in objectives.rows if row.id == name and any(map(spoils, group))]
-        judgements = dataclasses.replace(objectives, rows=rows).judge(measure(progress), {}) if rows else []
-        if any(judgement["verdict"] == "fail" for judgement in judgements):
+        if any(map(spoils, group)) and _fails(objectives, name, measure(progress)):
             return CertainMiss(progress.steps[-1]["id"], name)
     return None
+
+
+def stop_if_hopeless(run: Run, host: StageHost, step: Step, work_dir: str) -> None:
+    """Tell a running step that waits for containers to stop, if a node has crashed."""
+    waits = phase_of(step).awaits_containers or _needs_running(step)
+    beside_fault = any(phase_of(run.schedule.step(key)).part_of_fault for key in (step["key"], *step["companions"]))
+    ended = _ended_nodes(run) if waits and run.settings["give_up"] and not beside_fault else []
+    if ended and _fails(run.select_objectives(), _CRASHES, _as_crashes(ended)):
+        with contextlib.suppress(AnsibleError):  # the next poll tries again
+            host.files().write(f"{work_dir}/{step['key']}{journal.GIVE_UP}", f"{truncate_list(ended)} had ended")
+
+
+def _fails(objectives: Objectives, name: str, measurements: Measurements) -> bool:
+    rows = [row for row in objectives.rows if row.id == name]
+    judgements = dataclasses.replace(objectives, rows=rows).judge(measurements, {}) if rows else []
+    return any(judgement["verdict"] == "fail" for judgement in judgements)

@@ -10,7 +10,6 @@ import typing as t
 from ....module_utils.generator.phases.faults.victims import SIGKILL, SIGTERM
 from ....module_utils.records.measurement import tree_at
 from ....module_utils.text.units import truncate_list
-from ...phases import phase_of
 from ...phases.step import Step
 from ..run import Run
 from ..stage_host import StageError, StageHost, require_success
@@ -99,5 +98,4 @@ def await_replacements(run: Run, host: StageHost, step: Step) -> Result:
             reason = next(iter(state["errors"]), "it did not run there, or did not end")
             raise StageError(f"The container {truncate_list(survivors, 1)} could not be killed ({reason}).")
         arguments = {**steps.arguments(run, step), "killed": state["victims"], "since": state["since"]}
-        result = host.run_phase(phase_of(step).module, arguments, step["id"], lambda _status: None)
-        return steps.keep_result(run, step, result)
+        return steps.keep_result(run, step, steps.run_module(run, host, step, arguments))

@@ -125,7 +125,7 @@ def start(run: Run, host: StageHost, step: Step) -> Result:
         if step["phase"] == WriteCheck.name and (cut := after_power_cut.fatal_cut(run)):
             result = after_power_cut.check_files(run, step, cut)
         else:
-            result = _run_module(run, host, step, {**arguments(run, step), **(job or {})})
+            result = run_module(run, host, step, {**arguments(run, step), **(job or {})})
         if "job" in result:
             run.state.jobs[step["key"]] = capture_requests.job_of(result, job)
             if "capture" in result:
@@ -195,18 +195,19 @@ def _skip_if_spoiled(run: Run, host: StageHost, step: Step) -> bool:
     return True
 
 
-def _run_module(run: Run, host: StageHost, step: Step, module_arguments: dict[str, object]) -> Result:
+def run_module(run: Run, host: StageHost, step: Step, module_arguments: dict[str, object]) -> Result:
     """Run or keep polling a step's module, and return its result. A shared step also relays between generators."""
 
-    def name_down_nodes(status: Result) -> None:
+    def watch_nodes(status: Result) -> None:
         lost_hosts.announce(run, host, step["id"], status)
+        certain_misses.stop_if_hopeless(run, host, step, str(module_arguments["work_dir"]))
 
     # A "job" argument means that this call resumes polling a running module, so no coordination is needed.
     if not run.is_shared(step) or "job" in module_arguments:
-        return host.run_phase(phase_of(step).module, module_arguments, step["id"], name_down_nodes)
+        return host.run_phase(phase_of(step).module, module_arguments, step["id"], watch_nodes)
 
     def relay_status(status: Result) -> None:
-        name_down_nodes(status)
+        watch_nodes(status)
         with contextlib.suppress(AnsibleError, OSError):  # the next poll tries again
             relay.polled(status.get("asks") or {})
 

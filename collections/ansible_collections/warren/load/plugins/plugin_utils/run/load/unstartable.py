@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 from ....module_utils.api.images import UNSTARTABLE
-from ...phases import phase_of
 from ...phases.step import Step
 from ..run import Run
 from ..stage_host import StageHost
@@ -18,8 +17,7 @@ from .watch import sockets_on
 def watch(run: Run, host: StageHost, step: Step) -> Result:
     """Run the step's module, and return the hosts to clean up under the key `hosts`. Raises StageError."""
     with run.phase(step["id"]):
-        result = host.run_phase(phase_of(step).module, steps.arguments(run, step), step["id"], lambda _status: None)
-        steps.keep_result(run, step, result)
+        steps.keep_result(run, step, steps.run_module(run, host, step, steps.arguments(run, step)))
     return {"changed": True, "hosts": list(run.settings["container_hosts"])}
 
 

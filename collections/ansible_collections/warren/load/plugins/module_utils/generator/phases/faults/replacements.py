@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import time
 import typing as t
@@ -18,7 +19,7 @@ from ....stats.summaries import number
 from ....text.units import pluralize
 from ...checks.events import KILLED
 from ...checks.side_effects import Baseline
-from ...polling.observing import ENDED, Observer, check_positive, check_run_id, is_active, is_running
+from ...polling.observing import ENDED, Observer, check_positive, check_run_id, down_nodes, is_active, is_running
 from ...polling.record_watch import Changes, watched_records
 from ...polling.retries import Retries
 from ...polling.stray_records import StrayRecords
@@ -26,7 +27,7 @@ from ..await_pace import STANDSTILL
 from .victims import SIGTERM, Victim
 
 if t.TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Collection, Sequence
 
     from ....api.cluster import Cluster
     from ....records.messages import ContainerRecord
@@ -58,9 +59,7 @@ class ReplacementTracker:
 
     def __init__(self, killed: Sequence[Killed]) -> None:
         self._killed = killed
-        self._replaced_between: dict[
-            str, tuple[float, float]
-        ] = {}  # by container, the polls between which it was replaced
+        self._replaced_between: dict[str, tuple[float, float]] = {}  # the times of two polls, by container
         self._states: set[tuple[str, str, str]] = set()
         self._seen_alive: set[str] = set()
         self._first_end_states: dict[str, str] = {}
@@ -79,12 +78,15 @@ class ReplacementTracker:
             for victim in victims
         ]
 
-    def ends(self) -> list[ReportedEnd]:
-        """Describe the containers whose first ended state a poll has seen."""
+    def ends(self, down: Collection[str] = ()) -> list[ReportedEnd]:
+        """Describe the containers whose first ended state a poll has seen.
+
+        Those on the nodes that are ``down`` are left out, because Warren lists them as failed without a report.
+        """
         return [
             ReportedEnd(id=victim["id"], signal=victim["signal"], state=self._first_end_states[victim["id"]])
             for victim in self._killed
-            if victim["id"] in self._first_end_states
+            if victim["id"] in self._first_end_states and victim["node"] not in down
         ]
 
     def _take_end(self, record: ContainerRecord) -> None:
@@ -162,10 +164,13 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> KillCon
             break
         await reporter.pause(max(options.interval, (POLL_INTERVAL_FACTOR - 1) * leader.last_time))
     await baseline.compare(leader, reporter)
+    down = {victim["node"] for victim in options.killed}  # unless Warren says otherwise
+    with contextlib.suppress(WarrenError):
+        down = down_nodes(await leader.nodes())
     return KillContainersResult(
         killed=total,
         terminated=next((victim["id"] for victim in options.killed if victim["signal"] == SIGTERM), None),
-        ends=tracker.ends(),
+        ends=tracker.ends(down),
         missing=tracker.missing(),
         unreplaced=tracker.unreplaced,
         still_running=tracker.still_running,

@@ -177,3 +177,15 @@ def test_the_cleanup_purges_their_records_but_does_not_count_them(watch, cluster
     counts = [ran.measurements[name] for name in ("containers_found", "orphans_found", "containers_left_behind")]
     assert (counts, cluster.containers) == ([1, 0, 1], {})
     assert [row["ids"] for row in ran.reporter.returned["containers"]["services"]] == [[record.id]]
+
+
+def test_what_warren_gives_up_on_a_dead_worker_is_no_report(watch, cluster, tmp_path):
+    def dead(age, _index):
+        if age >= 8:
+            cluster.nodes[0].status = "down"
+        return fails(age, 0)
+
+    step = watch(dead, dead)
+    assert {row["outcome"] for row in step["containers"]} == {unstartable.UNDECIDED}
+    assert (step["finished"], step["duration"] < 10) == (False, True)
+    assert '"0 of 4 failed starts reported"' in (tmp_path / "status.json").read_text()

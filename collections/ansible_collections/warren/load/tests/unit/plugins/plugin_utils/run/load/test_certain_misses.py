@@ -13,7 +13,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node.system import process_table
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import run_problems
-from ansible_collections.warren.load.tests.support.runs import Tasks
+from ansible_collections.warren.load.tests.support.runs import FakeHost, Tasks
 
 STEPS = "steps: [{phase: create}, {phase: await}, {phase: scale}, {phase: latency}, {phase: audit_writes}]"
 LATER = ("scale", "latency", "audit_writes")
@@ -46,6 +46,12 @@ def play(run):
                 Path(process["pid_file"]).write_text(json.dumps(record))
             return {"measurements": {"duration": 1.0, "settled": True, **(awaited or {})}}
 
+        def run_phase(module, arguments, label, polled):
+            result = FakeHost.run_phase(tasks.host, module, arguments, label, polled)
+            polled({})
+            return result
+
+        tasks.host.run_phase = run_phase
         tasks.host.answers["await_containers"] = await_containers
         tasks.host.answers["cleanup"]["measurements"] |= {"invariants": {"services": 1, **(checked or {})}}
         assert tasks.load_test().errors == []
@@ -96,3 +102,15 @@ def test_the_skipped_steps_belong_to_the_problem_that_spoiled_them(play):
 
 def test_a_run_with_skipped_steps_is_not_green_if_the_miss_is_not_confirmed(play):
     assert not play(dies="manager").host.results["judgement"]["green"]
+
+
+@pytest.mark.parametrize(
+    ("trouble", "told"),
+    [
+        ({"dies": "manager"}, ["manager-1 had ended"]),
+        ({"dies": "manager", "give_up": False}, []),
+        ({"dies": "other"}, []),
+    ],
+)
+def test_a_step_is_told_to_stop_waiting_once_a_node_has_ended(play, trouble, told):
+    assert [text for path, text in play(**trouble).host.written.items() if path.endswith(".give-up")] == told
