@@ -7,12 +7,12 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import dataclasses
 import json
 import os
 import traceback
 import typing as t
-from contextlib import AbstractAsyncContextManager, nullcontext
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
@@ -172,15 +172,16 @@ def _run_or_fail(
         )
 
 
-def stopping_when_told(reporter: Reporter) -> AbstractAsyncContextManager[None]:
+def stopping_when_told(reporter: Reporter) -> contextlib.AbstractAsyncContextManager[None]:
     """Stop the phase if the controller writes a reason for that during the block."""
     path = reporter.work_dir / f"{reporter.step}{journal.GIVE_UP}"
     path.unlink(missing_ok=True)  # a resumed run has the same folder
 
     async def watch() -> None:
-        while not path.exists():
+        while True:
             await asyncio.sleep(GIVE_UP_INTERVAL)
-        reporter.stop(path.read_text(encoding="utf-8"))
+            with contextlib.suppress(FileNotFoundError):
+                reporter.stop(path.read_text(encoding="utf-8"))
 
     return in_background(watch())
 
@@ -237,9 +238,9 @@ def run_phase(
                     renewing(cluster, params["run_id"] if renews_claim and not module.check_mode else None),
                     withdrawal.watching(cluster, reporter, adds_nodes=params.get("dimension") == "nodes")
                     if renews_claim
-                    else nullcontext(),
-                    watch_nodes(cluster, reporter) if renews_claim else nullcontext(),
-                    watch_records(cluster, params["run_id"], reporter) if watching else nullcontext(),
+                    else contextlib.nullcontext(),
+                    watch_nodes(cluster, reporter) if renews_claim else contextlib.nullcontext(),
+                    watch_records(cluster, params["run_id"], reporter) if watching else contextlib.nullcontext(),
                 ):
                     measurements = await phase(cluster, options, reporter)
             record = StepRecord(

@@ -95,7 +95,7 @@ class DoubleCluster:
         self.measured: list[tuple[str, bytes]] = []  # what came through lean clients
         self.connections = 0  # that lean clients have opened
         self.failing: list[WarrenError | grpc.RpcError] = []  # what the next calls end in
-        self.reads_beside_writes = False  # then lean clients leave ``failing`` to the phase's own calls
+        self.reads_beside_writes = False  # then lean clients and ListNodes leave ``failing`` to the other calls
         self.on_look: t.Callable[[int], None] = lambda _looks: None
         self._looks = 0
         self._ids = itertools.count(1)
@@ -125,7 +125,7 @@ class DoubleCluster:
         return message("GetServiceResponse")(service=found[0])
 
     def answer(self, method: str) -> t.Any:
-        if self.failing:
+        if self.failing and not (method == "ListNodes" and self.reads_beside_writes):
             raise self.failing.pop(0)
         if method == "ListServices":
             return message("ListServicesResponse")(services=self.services.values())

@@ -27,6 +27,7 @@ def create_services(run_phase, services=2, replicas=2):
 
 
 def test_it_waits_until_all_run_and_measures_by_the_servers_stamps(run_phase, cluster):
+    cluster.nodes.append(message("Node")(id="worker-2", role="worker", status="down"))
     create_services(run_phase)
 
     def on_look(looks):

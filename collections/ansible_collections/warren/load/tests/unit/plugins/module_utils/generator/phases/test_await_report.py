@@ -127,7 +127,7 @@ def test_a_node_that_is_down_is_said_though_nothing_of_the_run_is_on_it():
 def test_that_no_worker_is_ready_is_said_once_and_what_failed_with_its_node_is_no_pull_failure():
     found = missing([record("failed")] * 9, [node(status="down", age=99.0)])
     assert found[0] == "worker-1 is down: its last heartbeat was 99 s ago."
-    assert found[1].startswith("None of 1 node is ready.")
+    assert found[1].startswith("No worker is ready: 1 down.")
     assert len(found) == 2
 
 

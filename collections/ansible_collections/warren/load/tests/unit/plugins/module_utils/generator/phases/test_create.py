@@ -32,7 +32,9 @@ def test_services_are_created_and_every_step_journaled(run_phase, cluster, tmp_p
     assert measured["service_time"]["p50"]["n"] == 5
     assert measured["rate"]["value"] == pytest.approx(5 / measured["duration"], rel=1e-3)
     assert measured["last_acknowledged"] >= measured["first_sent"] > 1e9
-    events = [(event["event"], event["service"][-4:]) for event in journal.read(tmp_path / "journal.jsonl")]
+    nodes, *writes = journal.read(tmp_path / "journal.jsonl")
+    assert nodes.to == {"worker-1": "ready"}
+    events = [(event["event"], event["service"][-4:]) for event in writes]
     assert events == [(kind, f"{index:04d}") for index in range(1, 6) for kind in ("create", "created")]
     assert ran.status["text"].startswith("5 of 5 services created, ")
     assert ran.reporter.ended_early is None

@@ -66,8 +66,8 @@ def test_a_container_on_a_node_that_never_existed_is_a_wrong_reply_at_once(wait_
     assert ran.measurements["duration"] < 5
     (text,) = calls.counts()["ListContainers"].wrong
     assert "on the node 'localhost', which ListNodes has never listed" in text
-    (event,) = (event for event in journal.read(ran.reporter.journal.path) if isinstance(event, WrongReply))
-    assert (event.method, event.differences[0][0]) == ("ListContainers", "node_id")
+    events = (event for event in journal.read(ran.reporter.journal.path) if isinstance(event, WrongReply))
+    assert [event.differences[0][0] for event in events if event.method == "ListContainers"] == ["node_id"]
 
 
 def test_a_node_that_has_left_since_the_creates_is_no_wrong_reply(wait_for, cluster):

@@ -26,7 +26,7 @@ SECOND_ON_A_NODE = {"event": "containers", "at": 7, "of": {"a": ["2"]}, "on": {"
 
 
 def status(of_worker):
-    return {"event": "nodes", "to": {"worker-1": of_worker}}
+    return {"event": "nodes", "to": {"edge": of_worker}}
 
 
 @pytest.fixture
@@ -51,6 +51,7 @@ def play(run):
             polled({})
             return result
 
+        tasks.host.answers["preflight"]["workers_ready"] = ["edge"]  # no worker of the hollow fleet
         tasks.host.run_phase = run_phase
         tasks.host.answers["await_containers"] = await_containers
         tasks.host.answers["cleanup"]["measurements"] |= {"invariants": {"services": 1, **(checked or {})}}
