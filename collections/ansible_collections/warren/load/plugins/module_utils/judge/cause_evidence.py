@@ -308,6 +308,14 @@ def overloaded(case: CauseCase) -> bool:
     return behind and not stuck_on_workers(case.measurements)
 
 
+def load_was_multiplied(case: CauseCase) -> bool:
+    """Return whether Warren's surplus containers, other than replacements, at least doubled the load."""
+    counts = case.measurements.invariants
+    return (
+        0 < (case.measurements.await_.expected or 0) <= (counts.containers_extra or 0) - (counts.containers_ended or 0)
+    )
+
+
 def heartbeats_were_late(case: CauseCase) -> bool:
     nodes = case.measurements.resources.nodes
     return bool(case.measurements.hollow.missed_deadlines) or any(row.log.heartbeats_failed for row in nodes)

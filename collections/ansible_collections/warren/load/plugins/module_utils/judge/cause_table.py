@@ -143,6 +143,7 @@ CAUSES = (
     ),
     Cause("missed containers", ("containers", "workers", "rollout"), (ev.never_settled,)),
     Cause("missed containers", NEED_THE_API, (ev.overloaded,)),
+    Cause("missed containers-stable", (SYMPTOM, PHASE), (ev.load_was_multiplied,)),
     # Warren's known defects.
     Cause("defect placement", ("worker-spread",), up_to=Bound("all containers on one worker", lambda _case: 100.0)),
     Cause("defect orphans", ("leaked-containers",)),

@@ -199,6 +199,8 @@ def group_by_cause(
     """
     table = Causes(measurements or {}, missed)
     ranked_before = ({"containers-running": "calls"} if table.is_overloaded() else {}) | {leading: "replies"}
+    if cause_evidence.load_was_multiplied(table.case(Miss(""))):
+        ranked_before["containers-stable"] = "refusals"
 
     def rank(entry: Judgement) -> tuple[int, ...]:
         name, family_name = cause_evidence.objective_id(entry), family(entry)

@@ -74,3 +74,18 @@ def test_late_starts_are_blamed_on_the_node_that_took_the_time(process, started,
 def test_a_lost_service_explains_its_missing_containers(lost, blocks):
     missed = [{"id": "writes-applied", "family": "writes"}, {"id": "replicas-missing", "family": "workers"}]
     assert len(group_by_cause(missed, "", {"invariants": {"creates_lost": lost}})) == blocks
+
+
+@pytest.mark.parametrize(
+    ("extra", "ended", "groups"),
+    [
+        (300, 0, [["containers-stable", "calls-refused", "manager-memory"]]),
+        (50, 0, [["calls-refused"], ["containers-stable"], ["manager-memory"]]),
+        (300, 300, [["calls-refused"], ["containers-stable"], ["manager-memory"]]),
+    ],
+)
+def test_a_load_that_warren_multiplied_is_the_cause_of_the_overload(extra, ended, groups):
+    families = {"calls-refused": "refusals", "containers-stable": "containers", "manager-memory": "memory"}
+    missed = [{"id": name, "family": family} for name, family in families.items()]
+    measured = {"await": {"expected": 130}, "invariants": {"containers_extra": extra, "containers_ended": ended}}
+    assert [[entry["id"] for entry in group] for group in group_by_cause(missed, "", measured)] == groups
