@@ -82,6 +82,7 @@ class Fact(enum.Flag):
     STARVED_IN_ITS_PHASE = enum.auto()
     STARVED_IN_AWAIT = enum.auto()
     STARVED_IN_CALLS = enum.auto()
+    SURPLUS = enum.auto()  # of containers that replace none
     OTHER_ERRORS = enum.auto()  # than timeouts
     MET_WITHOUT_WAIT = enum.auto()  # without the managers' wait for a CPU, the value would not fail
     GENERATOR_LAGGED = enum.auto()  # enough to change the verdict
@@ -144,7 +145,8 @@ TABLE = (
     Blame((SYMPTOM,), Fact.FAULT_ACTIVE, TEST_BED, NOT_UNDONE),
     # A miss on a busy host. Calls pile up in a starved manager's memory, and late heartbeats replace containers.
     Blame(_UNFINISHED, Fact.STARVED_IN_ITS_PHASE, TEST_BED, BUSY_HOST),
-    Blame(("resources.manager_rss_max", "invariants.containers_changed"), Fact.STARVED_IN_AWAIT, TEST_BED, BUSY_HOST),
+    Blame(("resources.manager_rss_max",), Fact.STARVED_IN_AWAIT, TEST_BED, BUSY_HOST),
+    Blame(("invariants.containers_changed",), Fact.STARVED_IN_AWAIT, TEST_BED, BUSY_HOST, unless=Fact.SURPLUS),
     Blame(("latency.ok",), Fact.STARVED_IN_CALLS, TEST_BED, BUSY_HOST, unless=Fact.OTHER_ERRORS),
     Blame(_ANY, Fact.MET_WITHOUT_WAIT, TEST_BED, BUSY_HOST),
     Blame(_ANY, Fact.GENERATOR_LAGGED, TEST_BED, GENERATOR),

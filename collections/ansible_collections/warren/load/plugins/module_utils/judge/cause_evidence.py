@@ -308,12 +308,14 @@ def overloaded(case: CauseCase) -> bool:
     return behind and not stuck_on_workers(case.measurements)
 
 
+def surplus(run: Measurements) -> int:
+    """Return how many containers Warren created without a reason, other than replacements."""
+    return max(0, (run.invariants.containers_extra or 0) - (run.invariants.containers_ended or 0))
+
+
 def load_was_multiplied(case: CauseCase) -> bool:
-    """Return whether Warren's surplus containers, other than replacements, at least doubled the load."""
-    counts = case.measurements.invariants
-    return (
-        0 < (case.measurements.await_.expected or 0) <= (counts.containers_extra or 0) - (counts.containers_ended or 0)
-    )
+    """Return whether Warren's surplus containers at least doubled the load."""
+    return 0 < (case.measurements.await_.expected or 0) <= surplus(case.measurements)
 
 
 def heartbeats_were_late(case: CauseCase) -> bool:

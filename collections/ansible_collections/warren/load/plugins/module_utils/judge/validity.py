@@ -15,7 +15,7 @@ from ..records.shapes import load
 from ..stats.starvation import OWN_PROCESSES, is_starved
 from ..text.units import dimension
 from .blame import Fact, facts_of, holding, is_of_test_bed
-from .cause_evidence import Miss
+from .cause_evidence import Miss, surplus
 from .causes import Causes, family
 from .limits import LimitCheck
 from .measured import Measured, format_value, parse_measurement, percentile_to_maximum
@@ -143,7 +143,7 @@ def _starved_phases(miss: Miss, run: Measurements) -> Iterator[Suspicion]:
     for name, shortage in phases.items():
         if shortage:
             facts = {Fact.STARVED_IN_ITS_PHASE: f"{name}." in miss.path, Fact.STARVED_IN_AWAIT: name == "await"}
-            yield holding(facts), shortage
+            yield holding({**facts, Fact.SURPLUS: surplus(run)}), shortage
 
 
 def _waits(
