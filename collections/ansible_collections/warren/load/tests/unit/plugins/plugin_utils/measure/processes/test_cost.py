@@ -16,6 +16,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.answers import Answers, answers
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
 from ansible_collections.warren.load.plugins.plugin_utils.report.sections import sections
 from ansible_collections.warren.load.plugins.plugin_utils.run.end import fold
 from ansible_collections.warren.load.tests.support.clocks import converted_rows
@@ -156,7 +157,13 @@ def test_the_results_and_the_report_have_it(phase: str) -> None:
     measured = folded(phase)
     assert values(measured["cost"]) == pytest.approx((CPU, ALLOCATED), rel=0.004)
     assert "counters" not in measured["resources"]["managers"][0]
-    document = {"run": {}, "measurements": {"cost": measured["cost"]}, "judgement": {"objectives": []}}
+    document = {
+        "run": {"marks": []},
+        "environment": {},
+        "audit": {},
+        "measurements": Measurements(cost=measured["cost"]),
+        "judgement": {"objectives": []},
+    }
     facts = [str(fact) for section in sections(document) for fact in section.facts]
     assert sum(bool(re.search(r"Cost per Call.*1\.2ms CPU, (79|80)[.\d]*KB allocated", fact)) for fact in facts) == 1
 
