@@ -12,12 +12,17 @@ _MESSAGE = re.compile(r"(panic|fatal error|SIG[A-Z]+): ")
 _GOROUTINE = re.compile(r"goroutine [1-9]\d* .*\[.*\]:$")  # 0 is the runtime's own stack
 _SOURCE_LOCATION = re.compile(r"\s+\S*?([^/\s]+\.go:\d+)")
 _RUNTIME = ("runtime.", "runtime/", "internal/", "panic(", "sync.", "created by ")
+# In the module cache, or vendored.
+_LIBRARY_FILE = re.compile(r"@v\d|/vendor/")
+# A module's path begins with a domain. The standard library's packages have none.
+_MODULE_FUNCTION = re.compile(r"main\.|[^/.]+\.[^/]+/")
 
 
 class CrashParser:
     """Extracts the first Go crash from a log that is fed to it line by line.
 
-    ``lines`` holds the crash message, followed by the top stack frames as ``function (file:line)``.
+    ``lines`` holds the crash message, followed by the top stack frames as ``function (file:line)``. Below the first
+    frame of the program's own code, it omits those that only lead there: the frames of libraries, and ``main.main``.
     """
 
     def __init__(self, max_frames: int = MAX_FRAMES) -> None:
@@ -25,6 +30,7 @@ class CrashParser:
         self.lines: list[str] = []
         self._goroutine_count = 0
         self._function = ""
+        self._has_own_frame = False
 
     @property
     def needs_more_frames(self) -> bool:
@@ -37,8 +43,13 @@ class CrashParser:
         elif _GOROUTINE.match(line):
             self._goroutine_count += 1
         elif self._goroutine_count and (location := _SOURCE_LOCATION.match(line)):
-            if not self._function.startswith(_RUNTIME):
-                name = self._function.rpartition("(")[0].rpartition("/")[2]
-                self.lines.append(f"{name} ({location[1]})")
+            self._add_frame(self._function.rpartition("(")[0], location)
         else:
             self._function = line
+
+    def _add_frame(self, function: str, location: re.Match[str]) -> None:
+        is_own = bool(_MODULE_FUNCTION.match(function)) and not _LIBRARY_FILE.search(location[0])
+        only_leads_there = self._has_own_frame and (not is_own or function == "main.main")
+        if not (only_leads_there or self._function.startswith(_RUNTIME)):
+            self.lines.append(f"{function.rpartition('/')[2]} ({location[1]})")
+            self._has_own_frame |= is_own

@@ -47,7 +47,28 @@ def test_only_the_missing_token_is_the_known_panic(name):
 
 def test_a_stack_is_that_of_the_first_goroutine():
     stack = start_crash.stack(OTHER + "\ngoroutine 2 [select]:\nmain.idle()\n\t/src/idle.go:1\n")
-    assert stack[1:] == [FRAME, "main.init.func1 (main.go:319)", "cobra.(*Command).execute (command.go:1015)"]
+    assert stack[1:] == [FRAME, "main.init.func1 (main.go:319)"]
+
+
+BOLT = "go.etcd.io/bbolt.(*DB).Update(...)\n\t/go/pkg/mod/go.etcd.io/bbolt@v1.4.3/db.go:1\n"
+STORE = "example.org/storage.Put(...)\n\t/src/store.go:2\n"
+HTTP = "net/http.(*conn).serve(...)\n\t/usr/local/go/src/net/http/server.go:3\n"
+VENDORED = "github.com/hashicorp/raft.run(...)\n\t/src/vendor/github.com/hashicorp/raft/fsm.go:4\n"
+MAIN = "main.main()\n\t/src/main.go:5\n"
+
+
+@pytest.mark.parametrize(
+    ("frames", "shown"),
+    [
+        (STORE + HTTP + VENDORED + MAIN, ["storage.Put"]),
+        (BOLT + STORE + BOLT + STORE + BOLT, ["bbolt.(*DB).Update", "storage.Put", "storage.Put"]),
+        (BOLT + VENDORED, ["bbolt.(*DB).Update", "raft.run"]),
+        (BOLT + MAIN, ["bbolt.(*DB).Update", "main.main"]),
+    ],
+)
+def test_a_stack_omits_the_libraries_that_only_called_warren(frames, shown):
+    stack = start_crash.stack(f"panic: nil\n\ngoroutine 1 [running]:\n{frames}")
+    assert [frame.rpartition(" ")[0] for frame in stack[1:]] == shown
 
 
 @pytest.mark.parametrize(
