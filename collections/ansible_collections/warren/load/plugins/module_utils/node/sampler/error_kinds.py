@@ -23,10 +23,13 @@ MAX_STOPPING = 10_000  # the number of recent stops to remember
 
 _ID = untrusted.UUID.pattern
 _STOPPING = re.compile(rf"Stopping task ({_ID}) ".encode())
+_STOPPED = re.compile(rf"Task ({_ID}) stopped".encode())
 _CALL = rf"Failed to (?:get container status|(?:stop|delete) container {_ID}): (?:failed to [a-z ]+(?:{_ID})?: )+"
 _NOT_FOUND = rf'(?:container "{_ID}" in namespace "warren"|container {_ID}|task {_ID} not found): not found'
+# What containerd and its shim answer while a task is deleted. Once the shim has exited, that is a bare "not found".
 _TASK_ENDING = (
-    "cannot delete a deleted process: not found|ttrpc: closed(?:: unknown)?"
+    "(?:(?:container not created|no such container|cannot (?:delete|kill) a deleted process): )?not found"
+    "|ttrpc: closed(?:: unknown)?"
     "|task must be stopped before deletion: running: failed precondition"
 )
 _CAUSES = {
@@ -43,12 +46,12 @@ class ErrorKinds:
     """Classifies the errors of a log that is fed to it line by line."""
 
     def __init__(self) -> None:
-        self._stopping: dict[str, None] = {}  # container ids, oldest first
+        self._stopping: dict[str, bool] = {}  # whether the stop is in progress, by container id, oldest first
 
     def note_stop(self, line: bytes) -> None:
-        """Remember the container, if the line says that the worker begins to stop it."""
-        if match := _STOPPING.search(line):
-            self._stopping[match[1].decode()] = None
+        """Remember the container, if the line says that the worker begins or ends its stop."""
+        if match := _STOPPING.search(line) or _STOPPED.search(line):
+            self._stopping[match[1].decode()] = match.re is _STOPPING
         if len(self._stopping) > MAX_STOPPING:
             del self._stopping[next(iter(self._stopping))]
 
@@ -58,5 +61,9 @@ class ErrorKinds:
         if is_failed_start:
             return FAILED_PULL if _PULL.search(error) else FAILED_START, container
         matching = (kind for kind, pattern in _KINDS.items() if pattern.search(error))
-        kind = next((kind for kind in matching if kind != STOP_RACE or container in self._stopping), "")
+        kind = next((kind for kind in matching if kind != STOP_RACE or self._is_stopping(container)), "")
         return kind, container
+
+    def _is_stopping(self, container: str) -> bool:
+        """The error of a status poll may name no container. Any stop in progress then explains it."""
+        return container in self._stopping if container else any(self._stopping.values())

@@ -22,6 +22,10 @@ STOP = "Failed to stop container {0}: "
 STATUS = (
     'Failed to get container status: failed to load container {0}: container "{0}" in namespace "warren": not found'
 )
+NAMELESS = [
+    "Failed to get container status: failed to get task status: container not created: not found",
+    "Failed to get container status: failed to get task status: not found",
+]
 RACES = [
     STATUS,
     "Failed to get container status: failed to get task status: task {0} not found: not found",
@@ -31,6 +35,12 @@ RACES = [
     STOP + "failed to delete task: failed to delete task: ttrpc: closed: unknown",
     STOP + "failed to delete task: task must be stopped before deletion: running: failed precondition",
     "Failed to delete container {0}: failed to delete container: container {0}: not found",
+    *NAMELESS,
+    STOP + "failed to kill task: container not created: not found",
+    STOP + "failed to kill task: cannot kill a deleted process: not found",
+    STOP + "failed to force kill task: no such container: not found",
+    STOP + "failed to delete task: not found",
+    STOP + "failed to delete task: failed to delete task: container not created: not found",
 ]
 EXITED = STOP + "failed to kill task: process already finished: not found"
 KEPT = "Failed to delete container {0}: failed to delete container: cannot delete running task {0}: failed precondition"
@@ -78,7 +88,17 @@ def test_an_error_goes_with_its_defect_unless_that_is_fixed_or_absent(line, defe
     assert list(found(lines, {"defects": {defect: {"state": "absent", "note": ""}}}, table=table)) == ["log-error"]
 
 
-@pytest.mark.parametrize("line", RACES)
+@pytest.mark.parametrize("line", NAMELESS)
+def test_a_race_that_names_no_container_needs_a_stop_in_progress(line):
+    assert list(found([line])) == ["log-error"]
+    assert list(found(about(OURS, STOPPING, "Task {0} stopped", line))) == ["log-error"]
+
+
+def test_a_race_that_names_its_container_may_follow_the_end_of_the_stop():
+    assert list(found(about(OURS, STOPPING, "Task {0} stopped", STATUS))) == ["log-defect-stop-reports"]
+
+
+@pytest.mark.parametrize("line", [line for line in RACES if line not in NAMELESS])
 def test_a_race_needs_a_stop_of_the_same_container(line):
     assert list(found([*about(OTHER, STOPPING), *about(OURS, line)])) == ["log-error"]
 
