@@ -248,6 +248,11 @@ def peer_of(line: bytes) -> str:
     return ANY_MANAGER if GRPC_CALL.search(line) and not CONTAINERD_CALL.search(line) else ""
 
 
+def is_error(line: str) -> bool:
+    """Return whether a line is an error, other than a write that a follower refused."""
+    return bool(ERROR.search(line.encode())) and not REFUSED.search(line.encode())
+
+
 def is_heartbeat_error(line: bytes) -> bool:
     line = line[:MAX_HEARTBEAT_BYTES].lower()
     if b"beat" not in line:

@@ -193,7 +193,7 @@ class CollectedMeasurements:
         program = {
             "name": "simulator" if simulated else self._run.settings["program"],
             **unknown,
-            **self._run.tested["program"],
+            **(self._run.tested["program"] or start_blame.started_program(self._run)),
             **builds.coverage(self._run.tested["reports"], managers + self._run.workers.real),
         }
         return load(TestedProgram, program)

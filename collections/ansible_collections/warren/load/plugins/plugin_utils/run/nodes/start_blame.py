@@ -12,6 +12,8 @@ from ....module_utils.api.errors import from_message
 from ....module_utils.judge import blame
 from ....module_utils.judge.blame import Fact
 from ....module_utils.node import symptoms
+from ....module_utils.node.inspection.host import parse_version
+from ....module_utils.node.sampler import log_lines
 from ....module_utils.records.audit import BedFailure, StepAudit
 from ....module_utils.records.measurements import start
 from ....module_utils.records.record import ABSENT
@@ -86,7 +88,8 @@ def measurement(run: Run) -> start.FailedStart:
     is_create = observed["call"] == "CreateService"
     is_hollow = failure["node"] and not _is_warren(run, failure)
     logs = {failure["node"]: failure["log"]} if failure["node"] else {}
-    logs.setdefault(run.settings["manager_hosts"][0], run.state.manager_log)
+    # The last lines of a manager that goes on running are routine.
+    logs.setdefault(run.settings["manager_hosts"][0], list(filter(log_lines.is_error, run.state.manager_log)))
     ends = {node: list(dict.fromkeys(filter(None, map(str.strip, log))))[-LOG_LINES:] for node, log in logs.items()}
     return start.FailedStart(
         cluster=ABSENT if is_worker or is_create else 1,
@@ -105,6 +108,20 @@ def bed_record(run: Run) -> StepRecord:
             remedy = "Run again when no other program uses the host."
             return StepRecord(audit=StepAudit(test_bed=BedFailure(kind=blame.BUSY_START, failure=text, remedy=remedy)))
     return StepRecord()
+
+
+def started_program(run: Run) -> Result:
+    """Return the program that was installed for the first manager, or {} unless this run tried to start it."""
+    installed = _started_the_build(run) and run.variables.of_host(run.settings["manager_hosts"][0], "binary_program")
+    if not installed:
+        return {}
+    return {"path": installed["path"], "sha256": installed["sha256"], "version": parse_version(installed["version"])}
+
+
+def _started_the_build(run: Run) -> bool:
+    settings, state = run.settings, run.state
+    founded = state.manager_starts.get("attempts") or state.failed_starts.keys() & set(settings["manager_hosts"][:1])
+    return bool(settings["ours"] and founded and not settings["simulated"])
 
 
 def _has_failed(run: Run) -> bool:
@@ -153,8 +170,7 @@ def _is_warren(run: Run, failure: FailedStart) -> bool:
 
 def _facts_of_run(run: Run) -> Fact:
     settings, state = run.settings, run.state
-    founded = state.manager_starts.get("attempts") or state.failed_starts.keys() & set(settings["manager_hosts"][:1])
-    if settings["simulated"] or not (settings["ours"] and founded):
+    if not _started_the_build(run):
         return Fact.NOT_OUR_START
     variables, templar, loader = run.variables.context
     crashes = _crashes(run)

@@ -13,6 +13,8 @@ from ansible_collections.warren.load.tests.support.panics import CRASH, FRAME
 from ansible_collections.warren.load.tests.support.runs import Tasks
 
 ADVICE = "set warren_load_tls_name"
+MANAGER_ERROR, ROUTINE = "Failed to issue a certificate", "Ingress proxy listening"
+BUILD = {"path": "/srv/warren", "sha256": "ab" * 32, "version": "v1.6.0"}
 WORKERS = ["worker-1", "worker-2"]
 
 
@@ -35,7 +37,9 @@ def conclude(run):
         """Return the verdict, the missed objectives and the problems of a run whose tasks failed on these hosts."""
         cluster = {"simulated": False, "worker_hosts": WORKERS, "hollow_hosts": [], **(cluster or {})}
         tasks = Tasks(run("steps: [{phase: create}]", {"cluster": cluster, "bring_up_run": True}, **settings))
-        tasks.host.answers["_process queried"] = {"_log_tail": ["serving"]}
+        tasks.host.answers["_process queried"] = {
+            "_log_tail": [MANAGER_ERROR, ROUTINE, "Scheduler error: not the leader"]
+        }
         for stage in ("check", "begin"):
             assert not tasks(stage).get("failed")
         tasks.run().state.manager_starts = {"attempts": attempts, "known_panics": 0}
@@ -46,11 +50,12 @@ def conclude(run):
         tasks("read_manager_log", "manager-1")
         tasks.host.answers["preflight"] = preflight
         printed = tasks("prepare", bring_up_trouble="" if preflight else ADVICE)
-        tasks("conclude")
+        tasks("conclude", hostvars={"manager-1": {"binary_program": BUILD | {"version": "Warren version v1.6.0"}}})
         if not (results := tasks.host.results):
             return "error", [], ()
         missed = [row["id"] for row in results["judgement"]["objectives"] if row["verdict"] == "fail"]
         assert not (missed and ADVICE in f"{results} {printed}")
+        assert not missed or results["environment"]["program"].items() >= BUILD.items()
         return results["judgement"]["verdict"], missed, content(results).problems
 
     return conclude
@@ -64,13 +69,30 @@ def conclude(run):
         ("manager-1", hung(load=1.0), "cluster-starts", "manager-1 logged: starting"),
         ("manager-1", call(symptoms.WRONG_REPLY, "The TLS handshake failed"), "cluster-starts", "TLS handshake"),
         ("localhost", exited("hollow-workers", "RegisterNode: no bucket (UNKNOWN)"), "cluster-starts", "RegisterNode"),
-        ("worker-1", exited("worker-1", "Error: missing address"), "workers-join", "manager-1 logged: serving"),
+        (
+            "worker-1",
+            exited("worker-1", "Error: missing address"),
+            "workers-join",
+            f"manager-1 logged: {MANAGER_ERROR}",
+        ),
     ],
 )
 def test_a_node_that_does_not_start_fails_the_build(conclude, host, result, objective, quoted):
     verdict, missed, (problem,) = conclude((host, result))
     assert (verdict, missed, problem.advice.startswith("Look at") or not problem.advice) == ("fail", [objective], True)
     assert quoted in " ".join([problem.title, *problem.stack])
+
+
+@pytest.mark.parametrize(
+    ("host", "result"),
+    [
+        ("localhost", exited("hollow-workers", "RequestCertificate: tls: certificate required (UNAVAILABLE)")),
+        ("manager-1", call(symptoms.WRONG_REPLY, "The TLS handshake failed")),
+    ],
+)
+def test_of_a_manager_that_runs_only_the_errors_are_shown(conclude, host, result):
+    (problem,) = conclude((host, result))[2]
+    assert [line for line in problem.stack if line.startswith("manager-1")] == [f"manager-1 logged: {MANAGER_ERROR}"]
 
 
 @pytest.mark.parametrize(("rpc", "objective"), [("ListNodes", "cluster-starts"), ("CreateService", "first-create")])
