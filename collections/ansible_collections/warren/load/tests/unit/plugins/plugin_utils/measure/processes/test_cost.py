@@ -16,6 +16,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.answers import Answers, answers
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
+from ansible_collections.warren.load.plugins.module_utils.records.audit import RunAudit
 from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
 from ansible_collections.warren.load.plugins.plugin_utils.report.sections import sections
 from ansible_collections.warren.load.plugins.plugin_utils.run.end import fold
@@ -160,7 +161,7 @@ def test_the_results_and_the_report_have_it(phase: str) -> None:
     document = {
         "run": {"marks": []},
         "environment": {},
-        "audit": {},
+        "audit": RunAudit(),
         "measurements": Measurements(cost=measured["cost"]),
         "judgement": {"objectives": []},
     }
