@@ -32,16 +32,18 @@ from ..plugin_utils.run import cluster_lookup
 from ..plugin_utils.settings import mistyped, other_account, unused
 from ..plugin_utils.settings.cluster import sandbox_network
 from ..plugin_utils.settings.cluster.inventory import HOLLOW_GROUP, abbreviate_names
-from ..plugin_utils.settings.declarations import HOST_CREATION, PER_NODE_SETTINGS, PREFIX, SETTINGS
-from ..plugin_utils.settings.evaluation import Values
-from ..plugin_utils.settings.mistyped import SettingsProblem, setting_of
-from ..plugin_utils.settings.model import Settings
-from ..plugin_utils.settings.public_variables import (
-    host_settings,
-    known_setting_names,
-    public_variables,
-    typed_variables,
+from ..plugin_utils.settings.declarations import (
+    HOST_CREATION,
+    PER_NODE_SETTINGS,
+    PREFIX,
+    SETTINGS,
+    VARIABLES,
+    setting_of,
 )
+from ..plugin_utils.settings.evaluation import Values
+from ..plugin_utils.settings.mistyped import SettingsProblem
+from ..plugin_utils.settings.model import Settings
+from ..plugin_utils.settings.public_variables import host_settings, public_variables, typed_variables
 from ..plugin_utils.settings.values import Public
 from . import _fail
 
@@ -191,9 +193,7 @@ class _Check:
         errors: dict[str, list[str]] = {}
         for host, settings in self.hosts.items():
             values = {PREFIX + name: value for name, value in settings.items() if value != self.public.given(name)}
-            public = Public(
-                {name: value for name, value in values.items() if name not in self.typed}, known_setting_names()
-            )
+            public = Public({name: value for name, value in values.items() if name not in self.typed}, VARIABLES)
             for name in settings.keys() & set(self.used) & (unused.ALL if host == self.reader else PER_NODE_SETTINGS):
                 public.get(name)
             for error in sorted(public.errors):

@@ -33,8 +33,8 @@ PHASES = [name for name in (*phases.PHASES, "cleanup") if name in ROOT.of]
 ROOT_NAMES = ("measurements", "measured", "episode")  # such a variable may also hold the measurements of one step
 # The functions that take a tree and paths in it.
 ACCESSOR = re.compile(r"\w+_at|read|require|lookup|names")
-# The calls that take only paths from the root: those of the findings' Evidence, a sighting's Run, and a cause's Case.
-ROOT_CALL = re.compile(r"evidence\.(read|value|counts?|format_count|rows|table)|(run|self)\.total|case\.number|counted")
+# The calls that take only paths from the root: those of a sighting's Run and a cause's Case.
+ROOT_CALL = re.compile(r"(run|self)\.total|case\.number|counted")
 DOCUMENT = re.compile(r"(.*\.)?(document|results)")
 DOTTED = re.compile(r"(?!.*(\.(csv|jsonl|log|tar)|_)$)\w+(\.\w+)+")  # neither a file's name nor the start of a key
 
@@ -68,7 +68,7 @@ def tree_and_paths(node):
     if name.endswith(".get"):
         return function.value, node.args[:1]
     if ROOT_CALL.fullmatch(name):
-        return None, node.args[:1] if name.startswith("evidence.") else node.args
+        return None, node.args
     tuples = [keyword.value for keyword in node.keywords if (name, keyword.arg) == ("Measure", "paths")]
     return None, [path for paths in tuples for path in getattr(paths, "elts", ())]
 
@@ -148,8 +148,8 @@ def test_every_verdict_in_a_tuple_exists(modules):
         'rows_at(runs[0], "faults.fault")',
         'self.measurements.get("latencies")',
         'run.total("resource.ended")',
-        'evidence.count(f"invariant.{name}")',
-        "f\"{evidence.value('awaits.running')} run\"",
+        'count_at(measurements, f"invariant.{name}")',
+        "f\"{value_at(measurements, 'awaits.running')} run\"",
         'counted("cleanups.stuck")',
         'Measure("id", "label", "s", paths=("losses.detection",))',
         'PATHS = ["resources.crashes"]',

@@ -15,13 +15,13 @@ from ...module_utils.judge.rows import ObjectiveError
 from ...module_utils.stats.summaries import PERCENTILES
 from ..phases import PHASES, TASKS
 from ..phases.step import Step
+from ..settings.declarations import LATENCY_PLAN
 from ..settings.model import Settings
 from . import fault_steps, scenario_files
 from .expansion import Derive, expand
 from .scenario_files import Scenario
 
 # The settings that size the latency test. Any two of them determine the third.
-LATENCY_PLAN = {"latency_calls", "latency_rate", "latency_seconds"}
 
 
 class PreparedScenario(t.TypedDict):
@@ -77,7 +77,7 @@ def unused_setting_warnings(scenario: Scenario, typed: t.Collection[str], *, fro
             phase for phase, definition in PHASES.items() if name in (*definition.settings, *definition.run_settings)
         ]
         readers = [step for step in steps if step.phase in phases]
-        related_names = LATENCY_PLAN if name in LATENCY_PLAN else {name}
+        related_names = set(LATENCY_PLAN) if name in LATENCY_PLAN else {name}
         if name == "scenario_file" and not from_file:
             yield f"warren_load_{name} has no effect: this playbook runs scenario {scenario.name}. Use scenario.yml."
         elif name == scenario_files.ROUNDS and not _repeats_by_rounds(scenario.steps):

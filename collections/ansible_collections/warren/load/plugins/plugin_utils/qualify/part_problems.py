@@ -10,7 +10,8 @@ import typing as t
 
 from ...module_utils.text.units import all_of
 from ..ansible_glue import command_line
-from ..settings.follow_up import RISKY, setting_of
+from ..settings.declarations import setting_of
+from ..settings.follow_up import RISKY
 from .parts import HYBRID, SERVICES, WORKER
 
 if t.TYPE_CHECKING:

@@ -19,8 +19,8 @@ from ..display.wording import display_path
 from ..explain.findings.evidence import CLEANUP, PROFILE_VIEW, REAL_WORKERS, Finding
 from ..paths import COLLECTION, caller_folder
 from ..results.model import Results, RunCommand, RunInfo
-from ..settings.declarations import PREFIX, SHORT_NAMES
-from ..settings.follow_up import RISKY, follow_up, referenced, setting_of, switched_off, with_only
+from ..settings.declarations import PREFIX, SHORT_NAMES, setting_of
+from ..settings.follow_up import RISKY, follow_up, referenced, switched_off, with_only
 from ..settings.unused import ALL, CLUSTER
 
 _SCALES = ("small", "medium", "large", "massive")

@@ -16,8 +16,7 @@ from ...module_utils.text.units import all_of
 from ..ansible_glue.ansible_compat import load_extra_vars
 from ..run import cluster_lookup
 from ..run.begin import recorded
-from ..settings.declarations import PREFIX
-from ..settings.follow_up import setting_of
+from ..settings.declarations import PREFIX, setting_of
 from . import inheritance, inputs, launch
 
 if t.TYPE_CHECKING:

@@ -32,6 +32,8 @@ ARGUMENTS = {
     "repeat": ("runs", "playbook"),
     "profile-view": ("file", "view", "function", "base", "diff_base", "sample_type", "rows"),
 }
+# The settings that size the latency test. Any two of them determine the third.
+LATENCY_PLAN = ("latency_calls", "latency_rate", "latency_seconds")
 NUMBER_LIMIT = 1e9  # exclusive upper bound of the numeric settings that declare no maximum
 UNITS = {"milliseconds": 0.001, "seconds": 1.0, "hours": 3600.0}
 
@@ -119,6 +121,12 @@ def read(text: str) -> dict[str, Setting]:
     return {name: Setting(title, **fields) for title, section in sections.items() for name, fields in section.items()}
 
 
+def setting_of(variable: str) -> str:
+    """Return the unprefixed name of the setting that ``variable`` sets, or "" if it sets none. Accepts short names."""
+    variable = SHORT_NAMES.get(variable, variable)
+    return variable.removeprefix(PREFIX) if variable in VARIABLES else ""
+
+
 def in_sections(*titles: str) -> frozenset[str]:
     return frozenset(name for name, setting in SETTINGS.items() if setting.section in titles)
 
@@ -128,6 +136,7 @@ def _in_scopes(*scopes: Scope) -> frozenset[str]:
 
 
 SETTINGS = read(Path(COLLECTION, "roles/cluster/files/settings.yml").read_text(encoding="utf-8"))
+VARIABLES = frozenset(PREFIX + name for name in SETTINGS)
 SHORT_NAMES = {setting.short: PREFIX + name for name, setting in SETTINGS.items() if setting.short}
 HOST_CREATION = _in_scopes("new_hosts")
 PER_HOST = _in_scopes("host")

@@ -18,7 +18,7 @@ from ..ansible_glue import command_line, shell
 from ..ansible_glue.ansible_compat import DataLoader, inventory_variables, load_extra_vars
 from ..ansible_glue.variable_files import names_in_files
 from ..ansible_glue.variables import Variables, magic_variables
-from .declarations import PER_HOST, PREFIX, SHORT_NAMES
+from .declarations import PER_HOST, PREFIX, setting_of
 from .evaluation import Values
 from .public_variables import host_settings
 from .unused import USED
@@ -112,9 +112,3 @@ def referenced(kept_vars: Mapping[str, object], all_vars: Mapping[str, object]) 
         harmless = os.path.exists(str(all_vars[name])) or _SHORT_NUMBER.fullmatch(str(all_vars[name]))
         variables[name] = all_vars[name] if harmless and not is_secret(name) else REMOVED
     return variables
-
-
-def setting_of(variable: str) -> str:
-    """Return the name of the setting that a variable sets, without its prefix, or ""."""
-    name = SHORT_NAMES.get(variable, variable)
-    return name.removeprefix(PREFIX) if name.startswith(PREFIX) else ""

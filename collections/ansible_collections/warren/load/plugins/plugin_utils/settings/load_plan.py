@@ -15,6 +15,7 @@ from ...module_utils.generator.timing.methods import DEFAULT, parse_mix
 from ...module_utils.generator.workload import GLOBAL, Kind, Workload
 from .cluster.folders import path_setting
 from .cluster.topology import ClusterTopology
+from .declarations import LATENCY_PLAN
 from .model import DeadlineSettings, HoldSettings, LatencySettings, ServiceKind, WorkloadSettings
 from .user_files import services_file
 from .values import Public
@@ -22,8 +23,6 @@ from .values import Public
 FEW_CALLS, MANY_CALLS = 1000, 3000  # default calls per latency test; larger scales use more, for a more precise p99
 MAX_WARM_UP = 2.0  # maximum seconds for a latency test's warm-up, and for its calibration
 ARCHIVE_IMAGE = "127.0.0.1:5000/archived:latest"  # any name works, because our local registry has only one image
-# The settings that size the latency test. Any two of them determine the third.
-LATENCY_PLAN = ("latency_calls", "latency_rate", "latency_seconds")
 
 
 def workload(cluster: ClusterTopology) -> WorkloadSettings:

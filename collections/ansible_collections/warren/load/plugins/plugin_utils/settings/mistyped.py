@@ -15,7 +15,7 @@ from pathlib import Path
 
 from ..ansible_glue.ansible_compat import split_args
 from ..paths import COLLECTION
-from .declarations import ARGUMENTS, PREFIX, SETTINGS, SHORT_NAMES
+from .declarations import ARGUMENTS, PREFIX, SETTINGS, SHORT_NAMES, setting_of
 from .values import EMPTY, closest, name_hint
 
 _GATES = ("gate", "threshold", "playbook", "runs", "part")
@@ -27,13 +27,6 @@ class SettingsProblem(t.NamedTuple):
     text: str
     fatal: bool = False
     needless: tuple[str, ...] = ()  # the variables of -e without which the problem is gone
-
-
-def setting_of(variable: str) -> str:
-    """Return the unprefixed name of the setting that ``variable`` sets, or "" if it sets none. Accepts short names."""
-    variable = SHORT_NAMES.get(variable, variable)
-    name = variable.removeprefix(PREFIX)
-    return name if name != variable and name in SETTINGS else ""
 
 
 def wrong_prefixes(variables: Iterable[str], used_settings: Collection[str]) -> Iterator[SettingsProblem]:

@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import functools
 import typing as t
 
 from ansible import constants
@@ -17,11 +16,10 @@ from ...module_utils.text import untrusted
 from ..ansible_glue.ansible_compat import DataLoader, load_extra_vars, unless_omitted
 from ..ansible_glue.variables import Variables
 from . import evaluation
-from .declarations import AB_ARGUMENTS, PREFIX, SETTINGS, SHORT_NAMES
+from .declarations import AB_ARGUMENTS, LATENCY_PLAN, PREFIX, SHORT_NAMES, VARIABLES
 from .values import EMPTY, Public
 
-# The settings that size the latency test. Any two of them determine the third.
-LATENCY_PLAN = {f"warren_load_latency_{name}" for name in ("calls", "rate", "seconds")}
+_LATENCY_PLAN = {PREFIX + name for name in LATENCY_PLAN}
 SERIES_ARGUMENTS = (*AB_ARGUMENTS, "part")
 PYTHON = "ansible_python_interpreter"
 # Ansible options that break a run and that a play cannot override, as (constant name, ansible.cfg key, reason).
@@ -29,12 +27,6 @@ INCOMPATIBLE_OPTIONS = (
     ("DEFAULT_PRIVATE_ROLE_VARS", "private_role_vars", "the roles of a load test share variables"),
     ("TASK_TIMEOUT", "task_timeout", "a task timeout could interrupt a phase or the cleanup"),
 )
-
-
-@functools.cache
-def known_setting_names() -> frozenset[str]:
-    """Return the prefixed names of all settings that the `cluster` role documents."""
-    return frozenset(PREFIX + name for name in SETTINGS)
 
 
 def typed_variables(loader: DataLoader, variables: Variables) -> dict[str, object]:
@@ -71,10 +63,10 @@ def public_variables(
     ]
     values: dict[str, object] = {}
     for layer in layers:
-        replaced_names = LATENCY_PLAN if LATENCY_PLAN & layer.keys() else ()
+        replaced_names = _LATENCY_PLAN if _LATENCY_PLAN & layer.keys() else ()
         values = {name: value for name, value in values.items() if name not in replaced_names} | layer
     public = Public(
-        values, known_setting_names(), frozenset(name for name in extra_vars if SHORT_NAMES.get(name) not in layers[-1])
+        values, VARIABLES, frozenset(name for name in extra_vars if SHORT_NAMES.get(name) not in layers[-1])
     )
     public.errors += template_errors
     public.scenario_defaults = layers[0].keys() - {SHORT_NAMES.get(name, name) for name in user_values}

@@ -50,7 +50,7 @@ def _crash_terms(plan: PlannedCase) -> Terms | bool:
 @about("crash")
 def crashes(evidence: Evidence) -> Iterator[Finding]:
     failed_restarts = {fault.target for fault in evidence.measurements.faults.faults if fault.proof.crash}
-    for row in evidence.processes("managers", "workers"):
+    for row in evidence.measurements.resources.nodes:
         if row.name in failed_restarts:
             continue  # failover.py reports it
         restarts, ended = own_exits(row, evidence.measurements)

@@ -137,7 +137,7 @@ def leaks(evidence: Evidence) -> Iterator[Finding]:
     top_calls = " and ".join(f"{pluralize(count, 'call')} of {name}" for name, count in calls.most_common(2))
     because = f"The run made {top_calls}." if top_calls else ""
     fault_targets = {fault.target for fault in evidence.measurements.faults.faults}
-    for row in evidence.processes("managers"):
+    for row in evidence.measurements.resources.managers:
         if row.name in fault_targets and (row.ended or row.restarts):
             continue  # a fault ended it under load, so it had no chance to release anything
         for name, label in _RISES.items():

@@ -146,7 +146,6 @@ class Evidence:
         self.kept_logs = node_logs.kept(document) if document.get("files") else []
         self.keep = run.get("keep", False)
         self.pulled_before = run.get("settings", {}).get("image_pull") == "before"
-        self.scenario = run.get("scenario") or "load"
         self.objectives = [entry["id"] for entry in judgements]
         self.missed = list(map(cause_evidence.objective_id, failing))
         self.missed_families = set(map(causes.family, failing))
@@ -172,11 +171,9 @@ class Evidence:
         """The scheduler's period in seconds, if this run measured it."""
         return self.measurements.latency.probes.scheduler_period.value
 
-    def processes(self, *kinds: str) -> list[ProcessRow]:
-        """Return the rows of the sampled processes of the given kinds, or of all kinds."""
-        resources = self.measurements.resources
-        by_kind = {"managers": resources.managers, "workers": resources.workers, "others": resources.others}
-        return [row for kind in kinds or by_kind for row in by_kind[kind]]
+    def processes(self) -> list[ProcessRow]:
+        """Return the rows of all sampled processes."""
+        return [*self.measurements.resources.nodes, *self.measurements.resources.others]
 
     def manager_with_mapped_peak(self) -> ProcessRow | None:
         """Return the manager whose memory peak exceeded the limit and was mostly memory-mapped files, or None."""

@@ -20,7 +20,8 @@ from ...plan.scenario_files import DEFAULT, Scenario, ScenarioError
 from ...plan.selection import PreparedScenario
 from ...results.results_error import ResultsError
 from ...settings import unused
-from ...settings.follow_up import advise, setting_of
+from ...settings.declarations import setting_of
+from ...settings.follow_up import advise
 from ...settings.public_variables import public_variables
 from ...settings.user_files import objectives_file, services_file
 from .. import abort, cluster_lookup, interruption, listed_hosts

@@ -11,9 +11,8 @@ import re
 from ....module_utils.node.processes.identity import generated
 from ....module_utils.node.processes.targets import WORKER_PPROF
 from ....module_utils.node.processes.warren_nodes import ANY_HOST
-from ...ansible_glue.variables import Variables
 from ..model import Locators, MonitoredProcess, ProfilerConfig, SamplerConfig
-from .inventory import LOOPBACK, NETNS_CONNECTION, is_controller, machine_id, machine_of
+from .inventory import LOOPBACK, NETNS_CONNECTION, is_controller, machine_of
 from .topology import ClusterTopology
 
 
@@ -22,17 +21,12 @@ def samplers(cluster: ClusterTopology) -> list[SamplerConfig]:
 
     Hosts on the same machine, such as the sandbox's nodes or aliases of one address, share a sampler.
     """
-    surroundings = cluster.around
     machines: dict[str, SamplerConfig] = {}
     folders: dict[str, str] = {}  # the cluster's folder on each machine
 
-    def variables(host: str) -> Variables:
-        in_inventory = host in surroundings.groups.get("all", surroundings.host_vars)
-        return surroundings.host_vars.get(host, {}) if in_inventory else {}
-
     def machine(host: str) -> tuple[SamplerConfig, str]:
         """Return (sampler, cluster folder) of a host's machine. The first call for a machine adds its sampler."""
-        key = "local" if is_controller(surroundings, host) else machine_id(variables(host), host)
+        key = machine_of(cluster.around, host)
         if key not in machines:
             folders[key] = cluster.dir_on(host)
             machines[key] = {"host": host, "dir": f"{folders[key]}/runs/sampler", "processes": []}
@@ -42,7 +36,7 @@ def samplers(cluster: ClusterTopology) -> list[SamplerConfig]:
 
     def add(host: str, name: str, kind: str, locators: Locators) -> None:
         sampler, folder = machine(host)
-        log = str(variables(name).get("warren_load_log_file") or f"{folder}/{name}/log")
+        log = str(cluster.around.variables_of(name).get("warren_load_log_file") or f"{folder}/{name}/log")
         pid_file = f"{folder}/{name}/pid.json"
         sampler["processes"].append({"name": name, "kind": kind, "pid_file": pid_file, "log_file": log, **locators})
 

@@ -25,7 +25,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.hosts import (
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import GLOBAL_EXAMPLE
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_facts
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster.inventory import Surroundings
-from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import known_setting_names
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import VARIABLES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 from ansible_collections.warren.load.tests.support import documented
 from ansible_collections.warren.load.tests.support.clouds import fake_warren
@@ -435,7 +435,7 @@ def test_the_commands_of_the_guides_are_valid_for_warren_1_6(guide, provider, wo
                 for name in ("scale", "services", "services_file") if provider != "google" else ():
                     assert given.get(name) == ({"scale": "custom"} | checked).get(name), "hosts-up checked another load"
             cluster = cluster_facts.derive(
-                Public({"warren_load_provider": provider, **given}, known_setting_names(), given), around
+                Public({"warren_load_provider": provider, **given}, VARIABLES, given), around
             )
             assert cluster["errors"] == [], command
             assert cluster["image_archive"] or not cluster["container_hosts"], "real workers would use a registry"

@@ -19,11 +19,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.paths import COLLECTIO
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import collect_secrets
 from ansible_collections.warren.load.plugins.plugin_utils.run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.run.task_variables import Variables
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import VARIABLES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.evaluation import Values
-from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import (
-    known_setting_names,
-    public_variables,
-)
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 from ansible_collections.warren.load.tests.support.playbook_processes import SECRETS, Playbook
 
 RANDOM = "{{ 1000000000 | random }}"
@@ -177,7 +175,7 @@ def test_no_template_of_ours_reads_a_setting_s_variable():
         for path in files
         for found in expression.findall(path.read_text(encoding="utf-8"))
         for name in re.findall(r"\w+", re.sub(r"'[^']*'", "", found))
-        if name in known_setting_names()
+        if name in VARIABLES
     }
     assert files
     assert readers == set()
