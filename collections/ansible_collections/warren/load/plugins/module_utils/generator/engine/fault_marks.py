@@ -15,6 +15,7 @@ import json
 import math
 import typing as t
 
+from ...records.events import CreateSent
 from ...records.journal import FAULT_MARKER_PREFIX, FAULT_OVER, read
 
 if t.TYPE_CHECKING:
@@ -54,8 +55,8 @@ def modified(path: Path) -> float:
 
 def load_began(folder: Path) -> float:
     """Return the time from which a fault's delay counts: the first create, or else the recovery step's first poll."""
-    creates = (event["t"] for event in read(folder / "journal.jsonl") if event.get("event") == "create")
-    return float(next(creates, modified(folder / WATCHING)))
+    creates = (event.t for event in read(folder / "journal.jsonl") if isinstance(event, CreateSent))
+    return next(creates, modified(folder / WATCHING))
 
 
 def marked_nodes(folder: Path, prefix: str) -> dict[str, float]:

@@ -19,7 +19,8 @@ from ...api.errors import WarrenError
 from ...api.schema import message
 from ...api.timers import HEARTBEAT
 from ...records.journal import BEGINS
-from ...records.measurements.checks import ReadBack
+from ...records.measurements.checks import HeartbeatCommits, ReadBack
+from ...records.step import StepRecord
 from ..checks import lost_writes, read_back
 from ..checks.final_checks import FinalChecks
 from ..checks.reply_checks import ReplyChecks
@@ -34,7 +35,7 @@ if t.TYPE_CHECKING:
 
     from ...records.messages import ContainerRecord, ServiceRecord
     from .side import Side
-    from .spec import Spec, Tree
+    from .spec import Spec
     from .turns import Turns
 
 T = t.TypeVar("T")
@@ -62,7 +63,7 @@ class EqualLoad:
         self._heartbeats: dict[str, bytes] = {}
         # The other reads get only a few calls, because a comparison has many rounds and little time.
         self._checks = {side.name: FinalChecks(side.cluster, side.reporter, 0) for side in self._sides}
-        self._commits: dict[str, Tree] = {}
+        self._commits: dict[str, HeartbeatCommits] = {}
         self._read_back: dict[str, ReadBack] = {}
         self._times: dict[str, call_times.CallTimes] = {}
 
@@ -201,8 +202,14 @@ class EqualLoad:
         if before and (after := await read_commits()):
             reports = len(request.container_statuses)
             other_commits = 1 + math.ceil(self._spec["workers"] * (time.monotonic() - began) / HEARTBEAT)
-            counts = {"commits": int(after - before), "others": other_commits, "others_most": other_commits + 1}
-            self._commits[side.name] = {"containers": reports, "reports": reports, "acknowledged": reports, **counts}
+            self._commits[side.name] = HeartbeatCommits(
+                containers=reports,
+                reports=reports,
+                acknowledged=reports,
+                commits=int(after - before),
+                others=other_commits,
+                others_most=other_commits + 1,
+            )
 
     async def check_containers(self, side: Side) -> None:
         """Journal what the polls saw, and run the checks that precede the deletes. Raises WarrenError."""
@@ -232,7 +239,7 @@ class EqualLoad:
                     side.cluster, side.run_id, side.reporter, count, self._spec["seed"]
                 )
 
-    async def check(self, side: Side) -> Tree:
+    async def check(self, side: Side) -> StepRecord:
         """Check a side's writes, replies and invariants, as far as the round got. Return a step's record of that."""
         await lost_writes.check_leader(side.cluster, side.reporter)
         replies = ReplyChecks(side.cluster, side.spec["manager"]["name"], side.reporter)
@@ -242,14 +249,17 @@ class EqualLoad:
             indexes = {index for index, called in enumerate(side.methods) if called == method}
             calls = side.recording.only(indexes.__contains__)
             times.add_many(method, calls.answered().service_time(), calls.call_errors())
-        measurements: Tree = self._checks[side.name].measurements()
-        measurements["defect_signs"]["heartbeats"] = self._commits.get(side.name, {})
-        return {
-            "measurements": measurements
-            | {"timed": {"replies": replies.summary()}, "read_back": self._read_back.get(side.name)},
-            "rpcs": times.counts(),
-            "problems": side.reporter.problems,
-        }
+        checked = self._checks[side.name].measurements()
+        checked.defect_signs.heartbeats = self._commits.get(side.name, HeartbeatCommits())
+        return StepRecord(
+            measurements={
+                **checked,
+                "timed": {"replies": replies.summary()},
+                "read_back": self._read_back.get(side.name),
+            },
+            rpcs=times.counts(),
+            problems=side.reporter.problems,
+        )
 
 
 async def each(sides: Sequence[Side], act: Callable[[Side], Awaitable[T]]) -> list[T]:

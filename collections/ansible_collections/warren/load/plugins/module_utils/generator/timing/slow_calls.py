@@ -21,6 +21,7 @@ from collections import defaultdict
 from ...api.errors import WarrenError
 from ...node.sampler.captures import COST
 from ...records import journal
+from ...records.events import LoadBegins
 from ...records.measurements import calls as results
 from ...stats.quantiles import quantile
 from ..engine.arrivals import RISING, schedule
@@ -183,11 +184,9 @@ def _create_concurrency(reporter: Reporter) -> int:
 
     The probes' create rate is that of a single caller, so the required create rate is divided by this number.
     """
-    begin_events = (event for event in journal.read(reporter.journal.path) if event.get("event") == journal.BEGINS)
-    create_options = (event.get("options") or {} for event in begin_events if event.get("phase") == "create")
-    return max(
-        (min(options.get("concurrency", 1), options.get("services", 1)) for options in create_options), default=1
-    )
+    begin_events = (event for event in journal.read(reporter.journal.path) if isinstance(event, LoadBegins))
+    create_options = (event.options for event in begin_events if event.phase == "create")
+    return max((min(options.concurrency or 1, options.services or 1) for options in create_options), default=1)
 
 
 async def _repeat(

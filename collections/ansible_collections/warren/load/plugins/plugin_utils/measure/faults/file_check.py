@@ -8,7 +8,7 @@ from __future__ import annotations
 import mmap
 import typing as t
 from collections import Counter
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Sequence
 from pathlib import Path
 
 from ....module_utils.generator.checks import write_audit
@@ -16,6 +16,7 @@ from ....module_utils.generator.checks.ledger import Ledger
 from ....module_utils.generator.checks.write_audit import SHOWN
 from ....module_utils.generator.checks.writes import ACKNOWLEDGED, AMBIGUOUS, REFUSED
 from ....module_utils.node.faults.power_cut import LIVE, SURVIVED
+from ....module_utils.records.events import Event
 from ....module_utils.records.measurements.faults import AuditWritesResult, Canaries, SurvivingFiles, WriteCounts
 from ....module_utils.records.record import ABSENT
 from ....module_utils.records.run_names import run_id_of_probe
@@ -30,7 +31,7 @@ class FileCheck(t.NamedTuple):
     canaries: Canaries
 
 
-def check(folder: Path, events: Sequence[Mapping[str, t.Any]], probe: str, at_risk_since: float) -> FileCheck:
+def check(folder: Path, events: Sequence[Event], probe: str, at_risk_since: float) -> FileCheck:
     """Search the files that a power cut saved in ``folder``. ``probe`` is the key of its `probe` step. Raises OSError.
 
     If the files show any id, they must have every acknowledged create whose delete was not sent. The kernel has had
