@@ -31,6 +31,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.engine.share
     unpack,
 )
 from ansible_collections.warren.load.plugins.module_utils.generator.timing.calling import summarize_calls
+from ansible_collections.warren.load.plugins.module_utils.records.audit import GeneratorAudit
 
 FIT = {
     **dict.fromkeys(("send_lag_p99_ms", "run_delay_ms_per_s", "gc_pause_max_ms", "loop_stall_max_ms"), 1.0),
@@ -144,7 +145,7 @@ def test_a_part_that_does_not_fit_the_schedule_is_refused(change):
 
 def test_the_audit_has_the_worst_figures_and_names_the_generator():
     busy = FIT | {"send_lag_p99_ms": 80.0, "valid": False, "reasons": ["it was late"], "shortfall": "3 were not sent"}
-    audit = merge_audits({"a": FIT, "b": busy}, ["c was lost"])
+    audit = merge_audits({"a": GeneratorAudit(**FIT), "b": GeneratorAudit(**busy)}, ["c was lost"])
     assert (audit["send_lag_p99_ms"], audit["steal"], audit["valid"], audit["offered"]) == (80.0, None, False, False)
     assert (audit["reasons"], audit["shortfall"]) == (["b: it was late"], "c was lost; b: 3 were not sent")
-    assert merge_audits({"a": FIT, "b": FIT}) == FIT
+    assert merge_audits(dict.fromkeys("ab", GeneratorAudit(**FIT))) == FIT

@@ -33,6 +33,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.timing.probe
     probe_times,
 )
 from ansible_collections.warren.load.plugins.module_utils.records import container_ids, journal
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.calls import LatencyResult
 from ansible_collections.warren.load.plugins.module_utils.records.run_names import (
     owning_run,
     probe_name,
@@ -40,6 +41,7 @@ from ansible_collections.warren.load.plugins.module_utils.records.run_names impo
     run_id_of_probe,
     service_name,
 )
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.tests.support.lookups import look_up
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.generator.phases.conftest import (
     OTHER_RUN_ID,
@@ -220,7 +222,8 @@ def test_a_window_counts_only_ticks_that_were_measured(period, text):
         "response_time": {"p99": {"coverage": "over 60 s"}},
         "methods": [],
     }
-    assert add_scheduler_ticks(calls)["response_time"]["p99"]["coverage"] == calls["window"]["sees"] == text
+    measured = add_scheduler_ticks(load(LatencyResult, calls))
+    assert measured.response_time.p99.coverage == measured.window.sees == text
 
 
 def test_cleanup_removes_the_probes_of_a_killed_run_and_counts_them_apart(run_phase, cluster):
