@@ -125,4 +125,4 @@ def test_a_process_that_stopped_reporting_does_not_waive_a_trend(objective):
 )
 def test_every_process_that_was_readable_owes_samples(sampled, gap):
     measurements = {"resources": {"managers": [{} for _number in range(sampled)]}}
-    assert _gap({"processes": {"managers": 2}}, measurements) == gap
+    assert _gap({"processes": {"managers": 2}}, load(Measurements, measurements)) == gap

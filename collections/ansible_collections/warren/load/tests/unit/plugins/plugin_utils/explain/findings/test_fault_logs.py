@@ -38,7 +38,7 @@ def test_only_errors_that_the_fault_does_not_explain_are_a_warning(process, line
         counts.add(line.encode())
     measurements = {
         "resources": {f"{process.partition('-')[0]}s": [{"name": process, "log": counts.row()}]},
-        "faults": {"faults": [{"kind": "cut", "target": hit}] if hit else []},
+        "faults": {"faults": [{"kind": "cut", "target": hit, "start": 0.0, "end": 20.0}] if hit else []},
     }
     managers = [{"name": f"manager-{n + 1}", "raft_address": f"127.0.0.1:170{n}1"} for n in range(3)]
     found = logs(Evidence({"measurements": measurements, "environment": {"managers": managers}}))

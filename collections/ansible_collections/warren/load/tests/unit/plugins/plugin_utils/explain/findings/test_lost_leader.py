@@ -40,5 +40,6 @@ def test_a_manager_is_not_said_to_be_marked_down():
 @pytest.mark.parametrize(("kind", "count"), [("kill", 0), ("pause", 1)])
 def test_a_killed_manager_kept_nothing(kind, count):
     row = {"name": "manager-1", "ended": kind == "kill", "rises": {"goroutines": {"first": 47, "last": 68}}}
-    measurements = {"resources": {"managers": [row]}, "faults": {"faults": [{"kind": kind, "target": "manager-1"}]}}
+    fault = {"kind": kind, "target": "manager-1", "start": 0.0, "end": None}
+    measurements = {"resources": {"managers": [row]}, "faults": {"faults": [fault]}}
     assert len(list(leaks(Evidence({"measurements": measurements})))) == count

@@ -7,10 +7,11 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from hypothesis import given
-from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils.judge.rows import SCENARIOS
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.resources import Waste
+from ansible_collections.warren.load.plugins.module_utils.records.record import Record
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import fields_of
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families import (
     calls,
     cleanup,
@@ -33,6 +34,10 @@ from ansible_collections.warren.load.tests.support.objectives import built_in_ob
 def sentences(measurements=None, **rest):
     document = {"measurements": measurements or {}, "audit": {}, "run": {}, **rest}
     return [finding.sentence for finding in find(document)]
+
+
+def fault(kind, target):
+    return {"kind": kind, "target": target, "start": 1090.0, "end": None}
 
 
 def test_nothing_measured_nothing_found():
@@ -124,7 +129,7 @@ def judged_as(scenario):
 
 def test_a_tick_that_takes_longer_than_a_tick_is_told():
     def told(duration):
-        rows = [{"duration": 0.2}, {"duration": duration}]
+        rows = [{"t": 0.0, "duration": 0.2}, {"t": 5.0, "duration": duration}]
         burst = {"await": {"expected": 50, "scheduler": {"ticks": 2, "largest": 30, "rows": rows}}}
         return sentences(burst, run={"phases": fold(built_in_steps("scheduler-burst"), {}, {})["phases"]})
 
@@ -137,7 +142,7 @@ def test_a_tick_that_takes_longer_than_a_tick_is_told():
 def test_growth_that_is_not_known_is_told_where_an_objective_asks_for_it(scenario):
     growth = {"resources": {"managers": [{"name": "manager-1", "growth": {"why": "it was short"}}]}}
     asked = scenario in ("load", "api-throughput", "soak")
-    assert len(sentences(growth | {"latency": {}}, **judged_as(scenario))) == asked
+    assert len(sentences(growth | {"latency": {"calls": 10}}, **judged_as(scenario))) == asked
 
 
 def test_audit_and_shared_host():
@@ -211,27 +216,26 @@ def test_send_lag_is_set_against_the_response_time():
     assert sentences(measured) == []
 
 
-JUNK = st.recursive(
-    st.none() | st.booleans() | st.integers() | st.floats(allow_nan=False, allow_infinity=False) | st.text(max_size=5),
-    lambda inner: (
-        st.lists(inner, max_size=3)
-        | st.dictionaries(
-            st.sampled_from(
-                ["create", "await", "latency", "cleanup", "failed", "placement", "p99", "value", "resources"]
-            ),
-            inner,
-            max_size=4,
+def optional_fields(value):
+    """Yield (record, key) for each field in a tree that may be absent."""
+    if isinstance(value, Record):
+        yield from (
+            (value, key) for key, shape in fields_of(type(value)).items() if key in value and not shape.required
         )
-    ),
-    max_leaves=15,
-)
+    if isinstance(value, (dict, list)):
+        for child in value.values() if isinstance(value, dict) else value[:1]:
+            yield from optional_fields(child)
 
 
-@given(st.dictionaries(st.sampled_from(["create", "await", "latency", "cleanup", "resources", "hollow"]), JUNK))
-def test_no_rule_stumbles_over_odd_measurements(measurements):
-    for rule in RULES:
-        for finding in rule(Evidence({"measurements": measurements})):
-            assert finding.sentence
+@pytest.mark.slow
+def test_no_rule_stumbles_over_a_missing_measurement(large):
+    evidence = Evidence(assemble(large))
+    fields = list(optional_fields(evidence.measurements))
+    assert len(fields) > 100
+    for record, key in fields:
+        value = record.pop(key)
+        assert all(finding.sentence for rule in RULES for finding in rule(evidence)), key
+        record[key] = value
 
 
 def watched(*rows, **rest):
@@ -283,7 +287,7 @@ def test_growing_memory():
 def test_memory_that_was_not_watched_for_long_enough():
     why = "the load was steady for only 4 s, and a trend needs 90 s"
     rows = [{"name": name, "growth": {"rate": None, "why": why}} for name in ("manager-1", "manager-2")]
-    (found,) = find({"measurements": watched(*rows) | {"latency": {}}, **judged_as("load")})
+    (found,) = find({"measurements": watched(*rows) | {"latency": {"calls": 10}}, **judged_as("load")})
     assert found.sentence == f"The memory trend of manager-1 is unknown: {why}."
     assert "warren_load_latency_seconds" in found.because
 
@@ -330,7 +334,11 @@ def test_samplers_are_compared_with_the_speed_of_their_hosts():
 
 def test_calls_that_were_repeated_are_one_finding():
     lost = "ListServices: tcp handshaker shutdown (UNAVAILABLE)"
-    phases = [{"name": "await", "retries": {lost: 2}}, {"name": "cleanup", "retries": {lost: 1}}, {"name": "create"}]
+    phases = [
+        {"name": "await", "status": "ok", "retries": {lost: 2}},
+        {"name": "cleanup", "status": "ok", "retries": {lost: 1}},
+        {"name": "create", "status": "ok"},
+    ]
     document = {"run": {"phases": phases}, "measurements": watched(sampler=[{"host": "a", "scrapes_failed": 4}])}
     (found,) = find(document)
     assert found.sentence == (
@@ -487,7 +495,7 @@ def test_what_a_fault_did_to_workers():
 
 def test_whom_we_killed_did_not_crash():
     rows = [{"name": "manager-1", "ended": True}, {"name": "manager-2", "ended": True}]
-    faults = [{"kind": "kill", "target": "manager-1"}, {"kind": "pause", "target": "manager-2"}]
+    faults = [fault("kill", "manager-1"), fault("pause", "manager-2")]
     found = sentences({"resources": {"managers": rows}, "faults": {"faults": faults}})
     assert found == ["manager-2 exited during the run."]
 
@@ -506,14 +514,15 @@ def test_whom_we_killed_did_not_crash():
 )
 def test_a_leadership_that_moves_by_itself(leaders, was, words):
     before = len(leaders.partition("|")[0])
+    starts = [(1000.0 if number < before else 1100.0) + 10 * number for number in range(len(leaders))]
     terms = [
-        {"leader": f"manager-{who}", "start": 1000.0 + 10 * number if number < before else 1100.0 + 10 * number}
-        for number, who in enumerate(leaders.replace("|", ""))
+        {"leader": f"manager-{who}", "start": start, "end": start + 10}
+        for start, who in zip(starts, leaders.replace("|", ""), strict=False)
     ]
     measured: dict[str, Any] = {"probe": {"terms": terms}}
     if was:
         measured["failover"] = {"was": f"manager-{was}"}
-        measured["faults"] = {"faults": [{"kind": "kill", "target": f"manager-{was}", "start": 1090.0}]}
+        measured["faults"] = {"faults": [fault("kill", f"manager-{was}")]}
     expected = [f"The leader changed unexpectedly, {words}."] if words else []
     assert sentences(measured) == expected
 
@@ -572,7 +581,7 @@ def test_only_a_peak_during_the_measured_calls_is_blamed_on_them(phase, blamed):
         "create": {"response_time": {"p50": 1.0}},
         "latency": calls,
         "throughput": {"planned": calls},
-        "resources": {"manager_rss_max": 600.0, "peaks": {"manager": {"phase": phase}}},
+        "resources": {"manager_rss_max": 600.0, "peaks": {"manager": {"phase": phase, "after": 1.0}}},
     }
     found = find({"measurements": measured, "judgement": {"objectives": [{"id": "manager-memory", "failing": True}]}})
     assert ("measuring-was-the-load" in [finding.id for finding in found]) == blamed
@@ -606,7 +615,7 @@ def levelled_off(what):
 FAILING = {"leaked": 4, "ended": 6, "replacements": 12, "leak_rate": 8, "seconds": 30}
 PENDING = {"expected": 3, "running": 0, "states": {"pending": 3}, "nodes_ready": 1}
 CRASHED = {"resources": {"managers": [{"name": "m1", "restarts": 0, "ended": True}]}}
-WASTED_CPU = {"process": "m1", "what": "cpu", "used": 90, "allowed": 10, "calls": 5, "records": 5, "commits": 5}
+WASTED_CPU = Waste(process="m1", what="cpu", used=90, allowed=10, calls=5, listed=0, records=5, commits=5)
 
 
 @pytest.mark.parametrize(
@@ -676,7 +685,26 @@ WASTED_CPU = {"process": "m1", "what": "cpu", "used": 90, "allowed": 10, "calls"
         (crash.crashes, CRASHED, ["m1 exited during the run"]),
         (
             crash.crashes,
-            CRASHED | {"faults": {"faults": [{"target": "m1", "evidence": {"crash": {"code": 1}}}]}},
+            CRASHED
+            | {
+                "faults": {
+                    "faults": [
+                        fault("restart", "m1")
+                        | {
+                            "evidence": {
+                                "crash": {
+                                    "node": "m1",
+                                    "code": 1,
+                                    "stack": [],
+                                    "last_lines": [],
+                                    "log": "",
+                                    "known": False,
+                                }
+                            }
+                        }
+                    ]
+                }
+            },
             [],
         ),
     ],
@@ -689,7 +717,7 @@ def test_how_the_findings_of_a_rule_begin(rule, measurements, expected):
 
 @pytest.mark.parametrize("starts_failed", [False, True])
 def test_failed_starts_rule_out_a_slow_pull(starts_failed):
-    measurements = {"await": PENDING, "containers": {"hosts": 1}, "failed_starts": {"is_cause": starts_failed}}
+    measurements = {"await": PENDING, "containers": {"hosts": ["w1"]}, "failed_starts": {"is_cause": starts_failed}}
     (finding,) = containers.running(Evidence({"measurements": measurements}))
     assert ("still be pulling" in finding.advice) != starts_failed
 
