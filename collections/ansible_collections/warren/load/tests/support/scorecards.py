@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import functools
 import json
+import pickle
 import tarfile
 from unittest import mock
 
@@ -36,8 +37,8 @@ def _load_once(path):
     """Masking a run's results is most of a scorecard's cost, and a test changes only one or two of the runs."""
     content = path.read_bytes()
     if content not in _LOADED:
-        _LOADED[content] = json.dumps(loader.load(path))
-    return json.loads(_LOADED[content])
+        _LOADED[content] = pickle.dumps(loader.load(path))
+    return pickle.loads(_LOADED[content])
 
 
 class Stored:

@@ -127,8 +127,10 @@ class Each(Shape):
     def load(self, value: object) -> object:
         if not isinstance(value, dict):
             raise Damaged("is not an object")
-        if isinstance(self.of, Leaf) and self.of.kind in _NUMBERS:  # masked if the name looks like that of a secret
-            value = {key: entry for key, entry in value.items() if entry != REMOVED}
+        if isinstance(self.of, Leaf) and self.of.kind in _NUMBERS:
+            # An entry is masked if its name looks like that of a secret, and null if it was not measured.
+            unknown = (REMOVED,) if self.of.nullable else (REMOVED, None)
+            value = {key: entry for key, entry in value.items() if entry not in unknown}
         return {key: self.of.load_child(key, entry) for key, entry in value.items()}
 
     def empty(self) -> object:

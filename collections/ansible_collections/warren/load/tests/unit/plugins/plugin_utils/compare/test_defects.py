@@ -10,10 +10,12 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, Defect
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.defects import DefectRow
 from ansible_collections.warren.load.plugins.plugin_utils.compare.reports import two_runs, two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.compare.run_summaries import record
 from ansible_collections.warren.load.plugins.plugin_utils.compare.sets import RunSet
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render, report_lines
+from ansible_collections.warren.load.tests.support.documents import document_with
 from ansible_collections.warren.load.tests.support.stored_runs import run
 
 ROWS = {
@@ -31,7 +33,7 @@ def side(states, names=("placement",), *, listed=False):
     documents = [run(at, settings={}, marks=["hollow"]) for at in range(len(states))]
     for document, state in zip(documents, states, strict=True):
         if state != "-":
-            document["measurements"]["defects"] = dict.fromkeys(names, ROWS[state])
+            document["measurements"]["defects"] = dict.fromkeys(names, DefectRow(**ROWS[state], note=""))
         if listed:
             document["run"] |= {"fixed": list(names), "settings": {"fixed": list(names)}}
             entries, verdict = document["judgement"]["objectives"], {"S": "fail", "A": "pass"}.get(state, "not judged")
@@ -133,7 +135,6 @@ def test_the_verdict_names_relapses_and_repairs():
 def test_the_list_keeps_runs_comparable_and_in_one_history(name):
     base, new = side("S", [name]).documents[0], side("A", [name], listed=True).documents[0]
     assert (record(base).group, record(base).readings) == (record(new).group, record(new).readings)
-    base["audit"] = new["audit"] = {}
-    found = two_runs.compare(base, new)
+    found = two_runs.compare(document_with(base), document_with(new))
     assert (found.differences, bool(found.remarks)) == ([], name == "records")
     assert f"{name} seen absent" in text(two_runs.report(found))

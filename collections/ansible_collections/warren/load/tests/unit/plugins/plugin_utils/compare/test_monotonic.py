@@ -22,6 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.compare.compared_measu
 from ansible_collections.warren.load.plugins.plugin_utils.compare.reports import two_runs, two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.compare.sets import RunSet
 from ansible_collections.warren.load.tests.support.decisions import objective
+from ansible_collections.warren.load.tests.support.documents import document_with
 
 EXAMPLES = 6
 KINDS = ("sets", "side by side", "large")
@@ -49,7 +50,7 @@ class Comparison:
     def _run(self, number):
         run = json.loads(recorded())
         run["measurements"]["latency"]["turns"]["round"] = "" if self.kind == "sets" else f"ab/{number}"
-        run["measurements"]["defects"] = {"heartbeats": {"state": "absent"}}
+        run["measurements"]["defects"] = {"heartbeats": {"state": "absent", "note": ""}}
         for path in VALUES:
             scale(run, path, self.chance.uniform(0.99, 1.01))
         return run
@@ -58,7 +59,7 @@ class Comparison:
         return self.chance.sample(self.new, len(self.new))
 
     def sides(self):
-        return RunSet(self.base), RunSet(self.new)
+        return tuple(RunSet(list(map(document_with, runs))) for runs in (self.base, self.new))
 
     def size(self):
         rounds = sizes.SizeRounds("nodes", "100 nodes", *self.sides(), RunSet(), Path("traces"), has_all=True)
@@ -161,7 +162,7 @@ def test_a_size_names_the_evidence_that_it_lacks():
 
 @pytest.mark.parametrize("verdict", ["pass", "fail", "inconclusive", "invalid", "not judged"])
 def test_two_runs_show_a_repair_only_if_the_new_one_passes(verdict):
-    base, new = json.loads(recorded()), json.loads(recorded())
+    base, new = (document_with(json.loads(recorded())) for _side in range(2))
     objective(base, "wrong-replies")["verdict"] = "fail"
     objective(new, "wrong-replies")["verdict"] = verdict
     assert any(row.style == "pass" for row in two_runs.compare(base, new).rows) == (verdict == "pass")

@@ -13,6 +13,7 @@ import pytest
 from ansible_collections.warren.load.plugins.plugin_utils.compare.reports import two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.compare.sets import RunSet
 from ansible_collections.warren.load.tests.support import stored_runs
+from ansible_collections.warren.load.tests.support.documents import document_with
 
 ROUNDS = 12
 MACHINE = (1.0, 1.6, 0.8, 1.3, 2.1, 1.1) * 2  # how slow the machine is in each round
@@ -28,7 +29,7 @@ def run(number, side, p50, series="ab-1", **given):
         "create": {"service_time": {"p50": values["create"]}},
         "cost": {"manager_cpu": values["cpu"]},
     }
-    return document
+    return document_with(document)
 
 
 def side(name, factor=1.0, **by_round):

@@ -21,6 +21,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.qualify import overall
 from ansible_collections.warren.load.plugins.plugin_utils.qualify.parts import Part, Qualification
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import Attempt
+from ansible_collections.warren.load.tests.support.documents import document_with
 from ansible_collections.warren.load.tests.support.scorecards import CASES, OBSTACLES, Stored
 
 
@@ -210,7 +211,10 @@ def test_one_part_shows_only_its_rows(green):
 def test_an_outage_shows_its_defect_even_if_no_poll_saw_a_worker_down(green, stopped, state):
     run = green.runs["outage"]
     run["measurements"]["loss"] |= {"down": 0, "bystanders": stopped}
-    assert defects.observe(run["measurements"], run["environment"], ["hollow"])["manager-outage"]["state"] == state
+    assert (
+        defects.observe(document_with(run)["measurements"], run["environment"], ["hollow"])["manager-outage"]["state"]
+        == state
+    )
 
 
 def test_a_resumed_series_repeats_a_part_that_crashed_but_none_that_reached_its_end(green):

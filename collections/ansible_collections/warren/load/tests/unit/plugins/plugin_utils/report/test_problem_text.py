@@ -16,6 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.explain.families impor
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.findings import find
 from ansible_collections.warren.load.plugins.plugin_utils.explain.findings.evidence import Evidence
 from ansible_collections.warren.load.plugins.plugin_utils.report.problems import problems
+from ansible_collections.warren.load.tests.support.documents import document_with
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 ROWS = {row.id: row for row in load_rows(built_in_objectives())}
@@ -31,6 +32,7 @@ def problem_of(measurements, *objectives, phases=(), scenario="load"):
         "audit": RunAudit(),
         "judgement": {"verdict": "fail", "objectives": judged["judgements"]},
     }
+    document = document_with(document)
     (problem,) = problems(document, find(document))
     return problem
 
@@ -75,7 +77,7 @@ def test_workers_that_stay_ready_without_a_heartbeat_are_not_said_to_be_away():
 def test_a_lost_delete_says_that_the_service_came_back():
     times = {"outcome": "acknowledged", "sent": 0, "answered": 1}
     raced = [{"kind": "update", "fields": {"image": "b"}, **times}, {"kind": "delete", "fields": {}, **times}]
-    race = {"service": "canary", "writes": raced, "record": {"image": "b"}}
+    race = {"service": "canary", "writes": raced, "record": {"image": "b", "env": {}}}
     document = {
         "measurements": {
             "defect_signs": {"races": {"examples": [race]}},

@@ -73,6 +73,8 @@ def measured(draw):
                 phase[name] = draw(st.dictionaries(TEXT.filter(lambda key: key not in ("value", "p50")), COUNT))
             elif isinstance(old, str):
                 phase[name] = draw(TEXT)
+            elif isinstance(old, bool):
+                phase[name] = draw(st.booleans())
             elif isinstance(old, (int, float)):
                 phase[name] = draw(COUNT)
             elif draw(st.booleans()):

@@ -23,6 +23,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import
 from ansible_collections.warren.load.plugins.plugin_utils.report.terminal_summary import MAX_FACTS, summary
 from ansible_collections.warren.load.plugins.plugin_utils.results.migration import migrate
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.assembly import assemble
+from ansible_collections.warren.load.tests.support.documents import document_with
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 pytestmark = pytest.mark.usefixtures("plain_shell")
@@ -221,12 +222,18 @@ def test_a_given_warning_has_its_command(small):
     assert "The disk is full. Free it: df -h" in text
 
 
+FAILED_AGAIN = dict.fromkeys(("started", "ended", "size", "nodes", "services", "containers"), 1) | {
+    "recovery": True,
+    "failures": [{"cause": "latency", "of": "warren", "evidence": "slow"}],
+}
+
+
 @pytest.mark.parametrize(
     ("search", "start", "recovered"),
     [
         ({}, "The cluster held at least 800 services, and ", True),
         (
-            {"fails_at": 900, "sizes": [{"recovery": True, "failures": ["slow"]}]},
+            {"fails_at": 900, "sizes": [FAILED_AGAIN]},
             "The cluster held 800 services, and ",
             False,
         ),
@@ -237,7 +244,7 @@ def test_a_passed_search_says_what_held(small, search, start, recovered, monkeyp
     document["measurements"]["capacity"] = {"holds": 800, "dimension": "services"} | search
     monkeypatch.setitem(content.__globals__, "sections", lambda _document: ())
     monkeypatch.setitem(content.__globals__, "standalone_phase", lambda _document: None)
-    sentence = content(document).sentence
+    sentence = content(document_with(document)).sentence
     assert sentence.startswith(start)
     assert ("did not recover" not in sentence) == recovered
 
@@ -246,13 +253,15 @@ def test_a_passed_search_says_what_held(small, search, start, recovered, monkeyp
     ("row", "measurements", "setting"),
     [
         ({"family": "capacity"}, {"capacity": {"holds": 9, "max_size": 9}}, "capacity_max"),
-        ({"family": "memory"}, {"hold": {}}, "hold"),
+        ({"family": "memory"}, {"hold": {"seconds": 60}}, "hold"),
         ({"family": "containers", "at_least": True}, {}, "await_deadline"),
     ],
 )
 def test_an_undecided_objective_names_the_setting_to_raise(row, measurements, setting):
     document = {"judgement": {"verdict": "inconclusive"}, "measurements": measurements}
-    advice, _command = problem_text._next_step(problem_text.CauseGroup("inconclusive", [row], []), [], document)
+    advice, _command = problem_text._next_step(
+        problem_text.CauseGroup("inconclusive", [row], []), [], document_with(document)
+    )
     assert advice.startswith(f"Run again with a higher warren_load_{setting}")
 
 
@@ -268,7 +277,7 @@ def test_each_step_of_a_scenario_has_its_main_figures():
         "mine": {"lag": {"value": 3, "unit": "ms"}, "remark": "text"},
         "reads": {"method": "ListServices", "response_time": {"p50": {"value": 7, "unit": "ms"}}},
     }
-    title, fill, mine, *reads = sections._steps({"measurements": {"steps": steps}})
+    title, fill, mine, *reads = sections._steps(document_with({"measurements": {"steps": steps}}))
     assert (title, fill.text, mine.text) == ("Steps", "created 5, duration 2 s", "lag 3 ms")
     assert "reads" in reads[0].name
     assert any("7" in fact.text for fact in reads)

@@ -13,6 +13,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.wording import 
     mark_sentence,
     value_text,
 )
+from ansible_collections.warren.load.tests.support.documents import document_with
 
 
 @pytest.mark.parametrize(
@@ -41,7 +42,7 @@ def test_a_lower_bound_is_marked():
 )
 def test_hollow_workers_say_whom_they_imitate(settings, stats, end):
     document = {"environment": {}, "run": {"settings": settings}, "measurements": {"hollow": stats}}
-    assert mark_sentence("hollow", document).endswith(f"imitate v1.6.0's {end}")
+    assert mark_sentence("hollow", document_with(document)).endswith(f"imitate v1.6.0's {end}")
 
 
 def test_a_value_keeps_a_unit_that_is_unknown():
@@ -55,7 +56,7 @@ def test_an_interval_without_a_lower_bound():
 
 def test_hollow_workers_beside_real_ones_are_counted():
     document = {"environment": {"workers_ready": 5, "hollow_workers": 3}, "run": {}, "measurements": {}}
-    assert mark_sentence("hollow", document).startswith("Hollow workers (3 of 5) run no containers")
+    assert mark_sentence("hollow", document_with(document)).startswith("Hollow workers (3 of 5) run no containers")
 
 
 def test_a_build_says_if_its_file_was_replaced():

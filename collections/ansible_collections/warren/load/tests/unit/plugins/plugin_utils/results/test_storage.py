@@ -139,7 +139,10 @@ def test_run_ids_that_are_no_folder_names_are_refused(small, wrong):
 
 def test_nothing_secret_is_written(small):
     token = "5eC" + "0f" * 31
-    small["environment"] |= {"join_token": "SWMTKN-1-secret", "managers": [{"private_key": "PEM", "tokens": 3}]}
+    small["environment"] |= {
+        "join_token": "SWMTKN-1-secret",
+        "managers": [{"name": "m", "private_key": "PEM", "tokens": 3}],
+    }
     small["run"]["ca_password"] = "hunter2"
     small["measurements"]["create"]["causes"] = {"refused: correct horse": 1}
     small["measurements"]["resources"]["unavailable"] = [

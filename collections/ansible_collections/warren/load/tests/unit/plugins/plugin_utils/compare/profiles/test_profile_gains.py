@@ -92,7 +92,8 @@ def write_run(folder, program, source, calls=300, seconds=30, cpu_seconds=None, 
             row = {"process": process, "kind": kind, "pid": 7, "moment": moment, "profile": name, "file": file}
             rows.append({**row, "began": began, "seconds": cpu_seconds if name == "cpu" else 0.1})
     latency = {"started": 1000 + seconds / 2, "ended": 1000 + seconds, "mix": {"ListServices": 1}}
-    document = {"schema": 1, "run": {}, "environment": {}, "findings": [], "judgement": {"objectives": []}}
+    judgement = {"verdict": "pass", "green": True, "counts": {}, "summary": "", "objectives": []}
+    document = {"schema": 1, "run": {"id": folder.name}, "environment": {}, "findings": [], "judgement": judgement}
     document["measurements"] = {"latency": latency, "profiles": {"captures": rows}}
     (folder / "results.json").write_text(json.dumps(document))
     return folder

@@ -19,5 +19,7 @@ def test_the_busy_time_of_a_machine_is_a_share_of_all_its_cores(monkeypatch, cor
     monkeypatch.setattr(charts_processes, "_peaks", lambda _run, busy, factor, cap: [min(cap, busy * factor)])
     monkeypatch.setattr(charts_processes, "_chart_by_process", lambda *given, **_layout: given[-1].values())
     metrics = {namedtuple("Process", "host")("a"): {"cpu_busy_s": 2}}
-    run = SimpleNamespace(get=lambda _path: [{"name": "a", **cores}], metrics=metrics, bin_centers=[0])
+    run = SimpleNamespace(
+        document={"environment": {"hosts": [{"name": "a", **cores}]}}, metrics=metrics, bin_centers=[0]
+    )
     assert list(charts_processes.host_cpu(run)) == [[25]]
