@@ -52,14 +52,20 @@ class Fact(enum.Flag):
     TIMED_OUT = enum.auto()
     NO_CONNECTION = enum.auto()
     NO_WORKERS = enum.auto()
-    QUOTES_REPLY = enum.auto()
-    SYSTEM_ERROR = enum.auto()  # from the kernel, the loader or the flag parser
-    CONTAINERD_ERROR = enum.auto()
+    QUOTES_REPLY = enum.auto()  # the error is that of a reply of Warren's
+    LACK_OF_RESOURCE = enum.auto()  # of space, files, memory or the right time
+    SYSTEM_ERROR = enum.auto()  # in the words of the kernel, the loader or the flag parser
+    ADDRESS_ERROR = enum.auto()
+    CONTAINERD_ERROR = enum.auto()  # of a node that runs containers
     # Its circumstances.
     OVERLOADED = enum.auto()
     TRIAL_PASSED = enum.auto()  # its host ran a container without Warren
     WORKERS_PLANNED = enum.auto()
-    CONNECTION_SET = enum.auto()  # by the user
+    CONNECTED = enum.auto()  # earlier calls were answered
+    # What the user chose, other than a default.
+    DIALECT_SET = enum.auto()
+    CONNECTION_SET = enum.auto()  # TLS, or a manager's address
+    OWN_ADDRESSES = enum.auto()  # by a setting or in the inventory
 
     # What broke.
     DISK_FULL = enum.auto()
@@ -117,8 +123,11 @@ TABLE = (
     Blame(_START, Fact.TIMED_OUT | Fact.OVERLOADED, TEST_BED, BUSY_START),
     Blame(_START, Fact.UNOBSERVED, TEST_BED, MACHINE),
     Blame(_START, Fact.KILLED, TEST_BED, MACHINE),
-    Blame(_START, Fact.SYSTEM_ERROR, TEST_BED, MACHINE),
-    Blame(_START, Fact.CONNECTION_SET, USER, SETTING, unless=Fact.NODE_EXITED),
+    Blame(_START, Fact.LACK_OF_RESOURCE, TEST_BED, MACHINE),
+    Blame(_START, Fact.SYSTEM_ERROR, TEST_BED, MACHINE, unless=Fact.QUOTES_REPLY),
+    Blame(_START, Fact.ADDRESS_ERROR | Fact.OWN_ADDRESSES, USER, SETTING),
+    Blame(_START, Fact.DIALECT_SET, USER, SETTING, unless=Fact.NODE_EXITED),
+    Blame(_START, Fact.CONNECTION_SET, USER, SETTING, unless=Fact.NODE_EXITED | Fact.CONNECTED),
     Blame(_START, Fact.HOLLOW_WORKER, TEST_BED, OWN_PROCESS, unless=Fact.QUOTES_REPLY),
     Blame(_START, Fact.NO_WORKERS, USER, SETTING, unless=Fact.WORKERS_PLANNED),
     Blame(_START, Fact.CONTAINERD_ERROR | Fact.TRIAL_PASSED, WARREN, BUILD),

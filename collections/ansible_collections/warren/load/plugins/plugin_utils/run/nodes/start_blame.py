@@ -20,6 +20,8 @@ from ....module_utils.records.record import ABSENT
 from ....module_utils.records.shapes import load
 from ....module_utils.records.step import StepRecord
 from ...measure.processes import start_crashes
+from ...settings.cluster.addresses import MANAGER_ADDRESS_SETTINGS
+from ...settings.declarations import PREFIX, SETTINGS
 from ...settings.public_variables import public_variables
 from ..state import FailedStart, Result
 
@@ -30,15 +32,19 @@ if t.TYPE_CHECKING:
 PHASES = ("bring-up", "preflight")
 MAX_LOAD = 8.0  # per CPU; above it, a sound node may not get ready in time
 LOG_LINES = 3
-# The settings with which a user can make a sound cluster fail.
-_CONNECTION = ("dialect", "tls", "ca_file", "tls_name", "client_cert_file", "client_key_file")
-# In the words of the kernel, the loader and the flag parser.
-_MACHINE = re.compile(
-    r"already in use|cannot assign requested address|permission denied|not permitted|read-only file system"
-    r"|no space left|disk quota|too many open files|cannot allocate memory|out of memory|exec format|GLIBC_"
-    r'|unknown (flag|command)|invalid argument "|certificate has expired or is not yet valid',
+_TLS_SETTINGS = ("tls", "ca_file", "tls_name", "client_cert_file", "client_key_file")
+_RESOURCE = re.compile(
+    r"read-only file system|no space left|disk quota|too many open files|cannot allocate memory|out of memory"
+    r"|certificate has expired or is not yet valid",
     re.IGNORECASE,
 )
+_SYSTEM = re.compile(
+    r"address already in use|cannot assign requested address|permission denied|not permitted|exec format|GLIBC_"
+    r'|unknown (flag|command)|invalid argument "',
+    re.IGNORECASE,
+)
+_ADDRESS = re.compile(r"not advertisable|no such host|failed to resolve")  # in the words of Raft, Go and Warren
+_HANDLER_ERROR = "rpc error: code = Unknown"  # how a Go client quotes the error that a handler returned
 _NETWORK = re.compile(
     r"time(d )?out|deadline ?exceeded|no route|unreachable|connection (refused|reset)|no such host", re.IGNORECASE
 )
@@ -173,13 +179,21 @@ def _facts_of_run(run: Run) -> Fact:
     if not _started_the_build(run):
         return Fact.NOT_OUR_START
     variables, templar, loader = run.variables.context
-    crashes = _crashes(run)
+    public, crashes = public_variables(templar, loader, variables), _crashes(run)
+    chosen = {name for name in SETTINGS if public.is_from_user(name) and public.given(name) != SETTINGS[name].default}
+    has_addresses = any(
+        name in chosen or run.variables.of_host(host, PREFIX + name)
+        for host in settings["manager_hosts"]
+        for name in MANAGER_ADDRESS_SETTINGS
+    )
     return blame.holding(
         {
             Fact.KNOWN_CRASH: state.failed_joins or any(crash.known for crash in crashes),
             Fact.DISK_FULL: any(crash.full_disk for crash in crashes),
             Fact.WORKERS_PLANNED: settings["hollow_workers"] or settings["worker_hosts"] or settings["_hybrid"],
-            Fact.CONNECTION_SET: any(map(public_variables(templar, loader, variables).is_from_user, _CONNECTION)),
+            Fact.DIALECT_SET: "dialect" in chosen,
+            Fact.CONNECTION_SET: has_addresses or chosen.intersection(_TLS_SETTINGS),
+            Fact.OWN_ADDRESSES: has_addresses or not settings["_embedded"],
         }
     )
 
@@ -192,7 +206,9 @@ def _facts_of_failure(run: Run, failure: FailedStart) -> Fact:
     # A sound node also warns of ports that it can do without, so only its errors and its last line count.
     errors = [line for line in log if line.startswith(("Error", "fatal error"))]
     last_words = "\n".join([*errors, *log[-1:]])
-    has_no_reply = kind in (symptoms.TIMED_OUT, symptoms.NO_CONNECTION)
+    words, has_no_reply = f"{observed['text']}\n{last_words}", kind in (symptoms.TIMED_OUT, symptoms.NO_CONNECTION)
+    quotes_reply = _HANDLER_ERROR in last_words or any(map(from_message, log[-LOG_LINES:]))
+    runs_containers = failure["is_worker"] or run.settings["_hybrid"]
     return blame.holding(
         {
             Fact.HOLLOW_WORKER: node and not is_warren,
@@ -203,9 +219,12 @@ def _facts_of_failure(run: Run, failure: FailedStart) -> Fact:
             # An address may also be a name that no certificate has.
             Fact.NO_CONNECTION: has_no_reply or _NETWORK.search(last_words) or "x509" in last_words,
             Fact.NO_WORKERS: kind == symptoms.NO_WORKERS,
-            Fact.QUOTES_REPLY: any(map(from_message, log[-LOG_LINES:])),
-            Fact.SYSTEM_ERROR: _MACHINE.search(f"{observed['text']}\n{last_words}"),
-            Fact.CONTAINERD_ERROR: failure["is_worker"] and any("containerd" in line for line in errors),
+            Fact.QUOTES_REPLY: kind == symptoms.WRONG_REPLY or quotes_reply,
+            Fact.CONNECTED: observed["call"] == "CreateService",
+            Fact.LACK_OF_RESOURCE: _RESOURCE.search(words),
+            Fact.SYSTEM_ERROR: _SYSTEM.search(words),
+            Fact.ADDRESS_ERROR: _ADDRESS.search(words),
+            Fact.CONTAINERD_ERROR: runs_containers and any("containerd" in line for line in errors),
             Fact.OVERLOADED: observed["load"] > MAX_LOAD,
             Fact.TRIAL_PASSED: trial and trial["error"] is None,
         }

@@ -155,3 +155,57 @@ def test_only_the_network_between_the_users_hosts_explains_a_timeout(conclude, e
 def test_a_timeout_on_an_overloaded_host_is_invalid(conclude):
     verdict, missed, (problem,) = conclude(("manager-1", hung(load=20.0)))
     assert (verdict, missed, "load of 20 per CPU" in problem.title) == ("invalid", [], True)
+
+
+NOT_ADVERTISABLE = "Error: failed to create transport: local bind address is not advertisable"
+NO_SUCH_HOST = "Error: failed to resolve bind address: lookup edge-1: no such host"
+
+
+@pytest.mark.parametrize(
+    ("line", "given", "verdict"),
+    [
+        (NOT_ADVERTISABLE, {"raft_address": "0.0.0.0:17011", "cluster": {"_embedded": True}}, "error"),
+        (NO_SUCH_HOST, {"api_address": "edge-1:8080", "cluster": {"_embedded": True}}, "error"),
+        (NO_SUCH_HOST, {"cluster": {"_embedded": False}}, "error"),
+        (NOT_ADVERTISABLE, {"cluster": {"_embedded": True}}, "fail"),
+        ("Error: bucket not found", {"raft_address": "127.0.0.1:17011"}, "fail"),
+    ],
+)
+def test_an_unusable_address_is_the_fault_of_whoever_chose_it(conclude, line, given, verdict):
+    assert conclude(("manager-1", exited("manager-1", line)), **given)[0] == verdict
+
+
+def test_an_address_of_the_users_can_be_why_a_call_fails(conclude):
+    handshake = call(symptoms.WRONG_REPLY, "The TLS handshake failed")
+    assert conclude(preflight=handshake, api_address="0.0.0.0:17010")[0] == "error"
+
+
+@pytest.mark.parametrize("given", [{"tls": "auto"}, {"dialect": "auto"}])
+def test_a_default_that_is_written_out_excuses_nothing(conclude, given):
+    assert conclude(preflight=call(symptoms.WRONG_REPLY, "ListNodes failed", "ListNodes"), **given)[0] == "fail"
+
+
+@pytest.mark.parametrize(
+    ("reply", "given", "verdict"),
+    [
+        ("no bucket", {"tls": "auto"}, "fail"),
+        ("no bucket", {"tls_name": "mine"}, "fail"),
+        ("the name is already in use", {}, "fail"),
+        ("permission denied", {}, "fail"),
+        ("write warren.db: no space left on device", {}, "error"),
+    ],
+)
+def test_only_a_lack_of_resources_excuses_a_refused_create(conclude, reply, given, verdict):
+    refusal = call(symptoms.WRONG_REPLY, f"CreateService: {reply} (UNKNOWN)", "CreateService")
+    assert conclude(preflight=refusal, **given)[0] == verdict
+
+
+def test_a_reply_that_a_worker_quotes_is_not_an_error_of_its_machine(conclude):
+    line = "Error: failed to register: rpc error: code = Unknown desc = address already in use"
+    assert conclude(("worker-1", exited("worker-1", line)))[0] == "fail"
+
+
+@pytest.mark.parametrize(("hybrid", "verdict"), [(True, "error"), (False, "fail")])
+def test_containerd_can_be_why_a_hybrid_node_does_not_start(conclude, hybrid, verdict):
+    failure = exited("manager-1", "Error: failed to connect to containerd")
+    assert conclude(("manager-1", failure), cluster={"_hybrid": hybrid})[0] == verdict

@@ -1,0 +1,6 @@
+---
+bugfixes:
+  - A manager that cannot use an address of yours is an error, and no longer fails the build. So is a hybrid node that
+    cannot reach containerd, unless its host ran a container without Warren.
+  - A refused first create fails the build whatever your TLS settings, and even if the reply says "already in use" or
+    "permission denied". A default that you write out no longer excuses a failed start.
