@@ -4,3 +4,5 @@ bugfixes:
     cannot reach containerd, unless its host ran a container without Warren.
   - A refused first create fails the build whatever your TLS settings, and even if the reply says "already in use" or
     "permission denied". A default that you write out no longer excuses a failed start.
+  - A lost host of hollow workers is ``invalid`` however many containers they listed. A host of Warren that is up, but too
+    slow for a login, no longer excuses a miss.

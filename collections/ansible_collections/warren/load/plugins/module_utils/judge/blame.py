@@ -77,6 +77,8 @@ class Fact(enum.Flag):
     # Why, and where.
     FAULT_TARGET = enum.auto()
     EXHAUSTED = enum.auto()  # Warren or its containers used up the disk or the memory
+    STALLED = enum.auto()  # its kernel accepts connections, but no process gets to answer
+    RUNS_WARREN = enum.auto()  # rather than only hollow workers
     ON_ITS_NODES = enum.auto()  # it hit every node of the miss
     OF_MANAGER = enum.auto()
     OF_WORKER = enum.auto()
@@ -136,6 +138,7 @@ TABLE = (
     # An incident. Only one that is the test bed's is stored, and can explain a miss.
     Blame(_INCIDENT, Fact.FAULT_TARGET, USER, FAULT),
     Blame(_INCIDENT, Fact.EXHAUSTED, WARREN, BUILD),
+    Blame(_INCIDENT, Fact.STALLED | Fact.RUNS_WARREN, WARREN, BUILD),
     Blame(_INCIDENT, NOTHING, TEST_BED, MACHINE),
     # A miss on a broken test bed. The generator's disk has the journal, against which replies and writes are checked.
     Blame(("crash", "workers-kept"), Fact.DISK_FULL | Fact.ON_ITS_NODES, TEST_BED, FULL_DISK),

@@ -8,6 +8,7 @@ A host is lost if its sampler was started, and if neither Ansible nor Warren rea
 
 from __future__ import annotations
 
+import re
 import typing as t
 from collections.abc import Iterator
 
@@ -26,6 +27,8 @@ from . import faults
 
 SILENT_HEARTBEATS = 3
 EXHAUSTED = 0.9  # of the memory that was free at the start
+# ssh has connected, and got no greeting. Behind a jump host the peer is UNKNOWN, and may as well be gone.
+_STALLED = re.compile(r"timed out during banner exchange Connection to (?!UNKNOWN)")
 
 
 def announce(run: Run, host: StageHost, step_id: str, status: Result) -> None:
@@ -49,7 +52,6 @@ def find(run: Run, host: StageHost) -> None:
 
 def _unreachable(run: Run) -> Iterator[LostHost]:
     """Yield the hosts with nodes whose samples could not be collected, because Ansible could not log in."""
-    settings = run.settings
     results = {name: result for name, host in run.state.collected.items() for result in host["samplers"]}
     for trouble in by_reason((name, result) for name, result in results.items() if result.get("failed")):
         if not trouble.unreachable or trouble.cause == TEMPORARY_FOLDER_ADVICE:
@@ -59,32 +61,43 @@ def _unreachable(run: Run) -> Iterator[LostHost]:
             managers = [text_at(process, "name") for process in processes if process["kind"] == "manager"]
             nodes = {name, *(text_at(process, "name") for process in processes)}
             nodes.update(node for node, place in run.nodes.hosts.items() if place == name)
-            if fleet := settings["fleets"].get(name):
-                nodes.update(f"{settings['hollow_prefix']}{fleet['first'] + index}" for index in range(fleet["count"]))
+            nodes.update(_hollow_workers(run, name))
             workers = [node for node in run.state.preflight.get("workers_ready", ()) if node in nodes]
             if managers or workers:
                 yield LostHost(name=name, cause=trouble.cause, managers=managers, workers=workers)
 
 
+def _hollow_workers(run: Run, host: str) -> list[str]:
+    fleet, prefix = run.settings["fleets"].get(host), run.settings["hollow_prefix"]
+    return [f"{prefix}{fleet['first'] + index}" for index in range(fleet["count"])] if fleet else []
+
+
 def _facts(run: Run, suspect: LostHost) -> Fact:
     targets = {fault["target"] for fault in faults.injected_faults(run)}
-    was_hit = not targets.isdisjoint([*suspect["managers"], *suspect["workers"]])
-    return blame.holding({Fact.FAULT_TARGET: was_hit, Fact.EXHAUSTED: _was_exhausted(run, suspect)})
+    real_workers = set(suspect["workers"]).difference(_hollow_workers(run, suspect["name"]))
+    return blame.holding(
+        {
+            Fact.FAULT_TARGET: targets.intersection([*suspect["managers"], *suspect["workers"]]),
+            Fact.EXHAUSTED: _was_exhausted(run, suspect["name"], real_workers),
+            Fact.STALLED: _STALLED.search(suspect["cause"]),
+            Fact.RUNS_WARREN: suspect["managers"] or real_workers,
+        }
+    )
 
 
-def _was_exhausted(run: Run, suspect: LostHost) -> bool:
+def _was_exhausted(run: Run, host: str, real_workers: set[str]) -> bool:
     """Return whether Warren and its containers filled the host's memory.
 
     The samples are gone with the host, so this rests on what the steps reported: placements and footprints.
     """
-    facts = tree_at(run.state.inspected.get(suspect["name"], {}), "host")
+    facts = tree_at(run.state.inspected.get(host, {}), "host")
     free_mb, container_mb = memory_for_containers(t.cast(HostFacts, facts)), run.settings["container_memory"]
     used_mb = []
     for record in run.state.records.values():
         placement = tree_at(record, "measurements.placement")
-        used_mb.append(container_mb * sum(value_at(placement.get(node)) or 0 for node in suspect["workers"]))
+        used_mb.append(container_mb * sum(value_at(placement.get(node)) or 0 for node in real_workers))
         for footprint in rows_at(record, "measurements.hosts"):
-            if text_at(footprint, "item.host") == suspect["name"]:
+            if text_at(footprint, "item.host") == host:
                 rows = [row for row in rows_at(footprint, "rows") if row["kind"] != "other"]
                 private_mb = sum(value_at(row, "private") or 0 for row in rows) / 2**20
                 used_mb.append(private_mb + container_mb * sum(value_at(row, "containers") or 0 for row in rows))

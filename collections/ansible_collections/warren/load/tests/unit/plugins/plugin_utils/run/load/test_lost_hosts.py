@@ -105,6 +105,27 @@ def test_a_host_that_warren_or_its_containers_exhausted_is_not_excused(tasks, me
     assert bool(lose(tasks, "worker-1", cluster({"worker-1": 40.0}))) == is_lost
 
 
+def test_hollow_containers_exhaust_no_host(tasks):
+    state = tasks.run().state
+    state.inspected["fleet-1"] = {"host": {"memory_available": 1000}}
+    state.records["earlier"] = {"measurements": {"placement": {"wl-hollow-1": 150}}}
+    assert lose(tasks, "fleet-1", cluster({"wl-hollow-1": 40.0}))
+
+
+@pytest.mark.parametrize(
+    ("name", "peer", "is_lost"),
+    [
+        ("manager-1", "10.0.0.1 port 22", False),
+        ("worker-1", "10.0.0.1 port 22", False),
+        ("fleet-1", "10.0.0.1 port 22", True),
+        ("manager-1", "UNKNOWN port 65535", True),  # a jump host does not say whether the host answered
+    ],
+)
+def test_a_host_of_warren_that_is_up_but_too_slow_for_a_login_was_exhausted(tasks, name, peer, is_lost):
+    stalled = NO_ROUTE | {"msg": f"Connection timed out during banner exchange\r\nConnection to {peer} timed out"}
+    assert bool(lose(tasks, name, NO_MANAGER, stalled)) == is_lost
+
+
 MISSES = {
     "workers": {"lost": 1, "lost_names": ["worker-1"]},
     "containers": {"died": 4, "silent_hosts": 1, "left": 2},
