@@ -6,3 +6,5 @@ bugfixes:
     "permission denied". A default that you write out no longer excuses a failed start.
   - A lost host of hollow workers is ``invalid`` however many containers they listed. A host of Warren that is up, but too
     slow for a login, no longer excuses a miss.
+  - A busy host excuses calls that time out only if answered calls were slow too. It now also excuses creates that time out,
+    goroutines that only queue, and the effects of the hollow workers' late heartbeats.

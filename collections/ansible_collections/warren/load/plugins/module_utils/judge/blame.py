@@ -90,8 +90,16 @@ class Fact(enum.Flag):
     STARVED_IN_ITS_PHASE = enum.auto()
     STARVED_IN_AWAIT = enum.auto()
     STARVED_IN_CALLS = enum.auto()
-    SURPLUS = enum.auto()  # of containers that replace none
+    STARVED_THROUGHOUT = enum.auto()
+    STARVED_WORKERS = enum.auto()  # for as long as Warren waits for a heartbeat
+    # What it did, or cannot have done.
+    SLOW_ANSWERS = enum.auto()  # the calls that did not time out were slow too
     OTHER_ERRORS = enum.auto()  # than timeouts
+    CALLS_QUEUE = enum.auto()  # the workers gave up on a call for each goroutine that stayed
+    LATE_WORKER = enum.auto()  # it missed several deadlines
+    UNPLACED = enum.auto()  # for a minute, a replica got no container from a manager that answered
+    SURPLUS = enum.auto()  # of containers that replace none
+    HAD_FAULT = enum.auto()
     MET_WITHOUT_WAIT = enum.auto()  # without the managers' wait for a CPU, the value would not fail
     GENERATOR_LAGGED = enum.auto()  # enough to change the verdict
 
@@ -114,8 +122,15 @@ _START, _INCIDENT, _ANY = (FAILED_START.name,), (INCIDENT.name,), ()
 _RAN_THERE = tuple(name for name in NEED_WORKERS if name not in ("left-on-hosts", "leaked-containers"))
 _UNFINISHED = (
     *("await.", "scale.unconverged", "rolling_update.unconverged", "cleanup.containers_left", "loss.missing"),
-    *("probe.writes.outages", "rpcs.refused"),
+    "probe.writes.outages",
 )
+_NEED_HEARTBEATS = (
+    *("workers-kept", "containers-running", "containers-stable", "containers-stopped", "containers-noticed"),
+    *("containers-replaced", "exit-states", "side-effects", "load-held", "scale-converged", "update-finished"),
+    "manager-memory",
+)
+_GOROUTINES = ("kept.goroutines", "leaks.goroutines", "resources.goroutines_growth")
+_NO_LATENESS = Fact.UNPLACED | Fact.SURPLUS | Fact.HAD_FAULT
 
 TABLE = (
     # A cluster that does not come up.
@@ -159,7 +174,12 @@ TABLE = (
     Blame(_UNFINISHED, Fact.STARVED_IN_ITS_PHASE, TEST_BED, BUSY_HOST),
     Blame(("resources.manager_rss_max",), Fact.STARVED_IN_AWAIT, TEST_BED, BUSY_HOST),
     Blame(("invariants.containers_changed",), Fact.STARVED_IN_AWAIT, TEST_BED, BUSY_HOST, unless=Fact.SURPLUS),
-    Blame(("latency.ok",), Fact.STARVED_IN_CALLS, TEST_BED, BUSY_HOST, unless=Fact.OTHER_ERRORS),
+    Blame(_NEED_HEARTBEATS, Fact.STARVED_WORKERS | Fact.LATE_WORKER, TEST_BED, BUSY_HOST, unless=_NO_LATENESS),
+    Blame(_GOROUTINES, Fact.STARVED_THROUGHOUT | Fact.CALLS_QUEUE, TEST_BED, BUSY_HOST),
+    # A call that hangs among fast ones has not waited for a CPU.
+    Blame(("rpcs.refused",), Fact.STARVED_IN_ITS_PHASE | Fact.SLOW_ANSWERS, TEST_BED, BUSY_HOST),
+    Blame(("latency.ok",), Fact.STARVED_IN_CALLS | Fact.SLOW_ANSWERS, TEST_BED, BUSY_HOST, Fact.OTHER_ERRORS),
+    Blame(("create.ambiguous",), Fact.STARVED_THROUGHOUT | Fact.SLOW_ANSWERS, TEST_BED, BUSY_HOST, Fact.OTHER_ERRORS),
     Blame(_ANY, Fact.MET_WITHOUT_WAIT, TEST_BED, BUSY_HOST),
     Blame(_ANY, Fact.GENERATOR_LAGGED, TEST_BED, GENERATOR),
     # Whatever nothing else explains.

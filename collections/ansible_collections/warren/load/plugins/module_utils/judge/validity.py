@@ -6,13 +6,15 @@
 from __future__ import annotations
 
 import dataclasses
+import math
+from collections import Counter
 from collections.abc import Iterator
 
 from ..api.errors import other_than_timeouts
 from ..records.audit import BedFailure, RunAudit
 from ..records.measurements.tree import Measurements
 from ..records.shapes import load
-from ..stats.starvation import OWN_PROCESSES, is_starved
+from ..stats.starvation import MAX_UNPLACED, OWN_PROCESSES, is_starved
 from ..text.units import dimension
 from .blame import Fact, facts_of, holding, is_of_test_bed
 from .cause_evidence import Miss, surplus
@@ -24,6 +26,9 @@ from .rows import ValidObjective, search
 
 Suspicion = tuple[Fact, str]
 """Facts about the test bed, and the words for them."""
+
+SLOW_ANSWER_MS = 1000.0  # a wait for a CPU that makes some calls time out makes others at least this slow
+LATE_CALLS = 3  # a worker that misses fewer deadlines stays ready, and is only seconds behind
 
 
 def audit_reasons(audit: object) -> list[str]:
@@ -67,8 +72,9 @@ def why_invalid(
     if verdict != "pass" and not row.size:
         suspicions += _bed_failures(miss, run_audit)
     if check.fails(measured.value):
-        suspicions += _starved_phases(miss, run)
-        suspicions += _waits(row, run, run_audit, check, measured)
+        effects = _timeouts(miss, run) | _late_workers(run, measured.value)
+        shortages = (*_starved_phases(miss, run), *_waits(row, run, run_audit, check, measured))
+        suspicions += [(facts | effects, text) for facts, text in shortages]
     if lag:
         suspicions.append((Fact.GENERATOR_LAGGED, lag))
     return next((text for facts, text in suspicions if is_of_test_bed(miss, facts)), "")
@@ -143,7 +149,39 @@ def _starved_phases(miss: Miss, run: Measurements) -> Iterator[Suspicion]:
     for name, shortage in phases.items():
         if shortage:
             facts = {Fact.STARVED_IN_ITS_PHASE: f"{name}." in miss.path, Fact.STARVED_IN_AWAIT: name == "await"}
-            yield holding({**facts, Fact.SURPLUS: surplus(run)}), shortage
+            yield holding(facts), shortage
+    if run.hollow.cpu_shortage:
+        yield Fact.STARVED_WORKERS, run.hollow.cpu_shortage
+
+
+def _timeouts(miss: Miss, run: Measurements) -> Fact:
+    """Return what else happened to the kind of calls that a miss counts. If none was answered, all calls speak."""
+    rpcs, answers = run.rpcs.rows, [run.latency.response_time.max.value]
+    other_errors = bool(other_than_timeouts(run.latency))
+    if miss.family != "calls":
+        refused = {rpc.method for rpc in rpcs if rpc.refused}
+        own = [rpc for rpc in rpcs if rpc.method in (("CreateService",) if miss.family == "creates" else refused)]
+        answers, other_errors = [rpc.max for rpc in own], any(map(other_than_timeouts, own)) or not own
+    slowest = max(list(filter(None, answers)) or [rpc.max for rpc in rpcs if rpc.max], default=math.inf)
+    return holding({Fact.SLOW_ANSWERS: slowest >= SLOW_ANSWER_MS, Fact.OTHER_ERRORS: other_errors})
+
+
+def _late_workers(run: Measurements, goroutines: float) -> Fact:
+    """Return how late the workers' calls were, and what the run saw that lateness does not cause."""
+    hollow = run.hollow
+    given_up = (hollow.missed_deadlines or 0) + sum(row.log.heartbeats_failed or 0 for row in run.resources.nodes)
+    in_progress = len(hollow.missed_by) * (hollow.nodes or 0)  # each worker has one call of each kind
+    by_worker = sum(map(Counter, hollow.missed_by.values()), Counter[str]())
+    waits = (run.await_, run.scale, run.rolling_update)
+    return holding(
+        {
+            Fact.CALLS_QUEUE: given_up and given_up + in_progress >= goroutines,
+            Fact.LATE_WORKER: max(by_worker.values(), default=0) >= LATE_CALLS,
+            Fact.UNPLACED: any((wait.unplaced_for or 0) >= MAX_UNPLACED for wait in waits),
+            Fact.SURPLUS: surplus(run),
+            Fact.HAD_FAULT: run.faults.count,
+        }
+    )
 
 
 def _waits(
@@ -159,7 +197,7 @@ def _waits(
     verdict_without_wait = check.verdict(_without_cpu_wait(row, measured, wait))[0]
     facts = {
         Fact.STARVED_IN_CALLS: counts_answers and (own_wait is None or is_starved(wait, unfinished=True)),
-        Fact.OTHER_ERRORS: other_than_timeouts(run.latency),
+        Fact.STARVED_THROUGHOUT: is_starved(audit.managers.disturbed, unfinished=True),
         Fact.MET_WITHOUT_WAIT: _is_cpu_sensitive(row) and verdict_without_wait != "fail",
     }
     culprit = OWN_PROCESSES if run.resources.small_host else "other programs or the hypervisor"

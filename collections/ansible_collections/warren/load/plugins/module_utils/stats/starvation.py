@@ -12,6 +12,8 @@ from __future__ import annotations
 NOISE = 0.2  # a wait up to this explains nothing
 # The time that unfinished work still needed is unknown, so only a wait that at least doubles its duration explains it.
 UNFINISHED = 0.5
+# A manager that answers polls can place a container within this many seconds, however busy its host is.
+MAX_UNPLACED = 60.0
 OWN_PROCESSES = "the run's own processes"
 
 

@@ -203,6 +203,7 @@ class HollowStats(Record):
     limits: Counts = ABSENT
     missed_deadlines: CallCount = ABSENT
     missed_by: t.Annotated[Mapping[str, Counts], Doc("The missed deadlines by kind of call, and by node.")] = ABSENT
+    cpu_shortage: str = ABSENT
     timeouts: Counts = ABSENT
     errors: Counts = ABSENT
     rss_bytes: Bytes = ABSENT

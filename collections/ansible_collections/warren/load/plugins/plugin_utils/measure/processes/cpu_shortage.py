@@ -9,6 +9,7 @@ is then judged invalid rather than failed, because Warren might have finished it
 
 from __future__ import annotations
 
+import math
 from collections.abc import Mapping
 
 from ....module_utils.api.timers import NODE_DOWN_AFTER
@@ -17,15 +18,13 @@ from ....module_utils.records.measurements.processes import ProcessRow
 from ....module_utils.records.measurements.resources import Resources, SmallHost
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.shapes import load
-from ....module_utils.stats.starvation import describe_wait, is_starved
+from ....module_utils.stats.starvation import MAX_UNPLACED, describe_wait, is_starved
 from ....module_utils.text.units import pluralize
 from ..containers import failed_starts
 from . import cpu_waits
 
 # If the run itself used this percentage of the saturated CPUs, an idle host would not help. Ansible uses some more.
 MIN_OWN_CPU = 70.0
-# A manager that answers polls can place a container within this many seconds, however busy its host is.
-MAX_UNPLACED = 60.0
 
 
 def delay(manager: ProcessRow) -> float:
@@ -109,23 +108,23 @@ def _shortage_evidence(
     phase: Mapping[str, object], waits: Mapping[str, cpu_waits.Waits], *, caused_by_run: bool
 ) -> str:
     """Describe the CPU shortage during a phase that left work unfinished, or return "" if there was none."""
-    window = _unfinished_phase_span(phase)
+    was_late = bool(phase.get("missed_deadlines"))  # the hollow workers' statistics cover the whole run
+    window = (0.0, math.inf) if was_late else _unfinished_phase_span(phase)
     if window is None or (value_at(phase, "unplaced_for") or 0.0) >= MAX_UNPLACED:
         return ""
     # A brief CPU shortage can take workers down permanently, even if the host is idle afterwards.
-    # If no worker is ready, use the worst period of CPU waits instead of the mean over the phase.
-    all_workers_lost = phase.get("nodes_ready") == 0
+    # If workers were late or lost, use the worst period of CPU waits instead of the mean over the phase.
+    uses_worst = was_late or phase.get("nodes_ready") == 0
     shares = {
-        name: series.max_wait_fraction(window[1], NODE_DOWN_AFTER) if all_workers_lost else series.mean(window)
+        name: series.max_wait_fraction(window[1], NODE_DOWN_AFTER) if uses_worst else series.mean(window)
         for name, series in waits.items()
     }
     starved_shares = {name: share for name, share in shares.items() if share and is_starved(share, unfinished=True)}
     if not starved_shares:
         return ""
     name = max(starved_shares, key=starved_shares.__getitem__)
-    period_text = (
-        f"for {NODE_DOWN_AFTER:g} s, and in the end no worker was ready" if all_workers_lost else "during that phase"
-    )
+    effect = "the workers' calls timed out" if was_late else "in the end no worker was ready"
+    period_text = f"for {NODE_DOWN_AFTER:g} s, and {effect}" if uses_worst else "during that phase"
     count_note = (
         f" ({pluralize(len(starved_shares), 'process', 'processes')} starved)" if len(starved_shares) > 1 else ""
     )

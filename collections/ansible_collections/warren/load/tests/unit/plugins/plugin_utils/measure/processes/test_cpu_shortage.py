@@ -111,6 +111,37 @@ def test_the_verdict_of_a_run_whose_await_timed_out(waits, switched_off, verdict
     assert ("too busy" in found["summary"]) == (verdict == "invalid")
 
 
+OVERLOADED = {
+    "await": STUCK | {"running": 10_000, "settled": True},
+    "hollow": {"nodes": 100, "missed_deadlines": 8, "missed_by": {"heartbeats": {"wl-hollow-7": 8}}},
+    "workers": {"lost": 1, "lost_names": ["wl-hollow-7"]},
+    "containers": {"running": 9970},
+    "invariants": {"containers_changed": 30, "containers_ended": 30, "containers_extra": 30},
+}
+
+
+@pytest.mark.parametrize("kind", ["managers", "others"])
+@pytest.mark.parametrize("objective", ["workers-kept", "containers-running", "containers-stable"])
+def test_what_follows_from_the_late_heartbeats_of_a_starved_cluster_is_excused(kind, objective):
+    assert judged(OVERLOADED, {kind: [process("one", 220, 280)]})[objective]["verdict"] == "invalid"
+
+
+@pytest.mark.parametrize(
+    ("changes", "wait_ms"),
+    [
+        ({}, 300),
+        ({"hollow": {"missed_deadlines": 1, "missed_by": {"heartbeats": {"wl-hollow-7": 1}}}}, 2000),
+        ({"invariants": {"containers_changed": 500, "containers_ended": 30, "containers_extra": 500}}, 2000),
+        ({"await": OVERLOADED["await"] | {"unplaced_for": 60}}, 2000),
+        ({"faults": {"count": 1}}, 2000),
+    ],
+    ids=["a mild wait", "one late heartbeat", "containers multiply", "nothing is placed", "a fault"],
+)
+def test_late_heartbeats_do_not_excuse_everything(changes, wait_ms):
+    found = judged(OVERLOADED | changes, {"managers": [process("one", 220, 280, wait_ms)]})
+    assert found["containers-stable"]["verdict"] == "fail"
+
+
 def test_a_step_of_the_user_with_the_same_keys_is_left_alone():
     measurements = {"steps": {"mine": {"settled": False, "ended": "never"}}}
     assert mark_cpu_shortages(measurements, {"managers": [process("one", 0, 300)]}, {}) == measurements

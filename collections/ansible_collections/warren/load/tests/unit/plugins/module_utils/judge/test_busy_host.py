@@ -1,0 +1,69 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a busy host excuses, and what it does not."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
+from ansible_collections.warren.load.tests.confusion.worlds import rows
+
+STARVED = "other programs kept manager-1 waiting for a CPU about 60 % of the time"
+BUSY = {"managers": {"disturbed": 0.6, "disturbance": STARVED}}
+TIMEOUT = "no reply within 10 s (DEADLINE_EXCEEDED)"
+
+
+def verdict(objective, measurements, audit=BUSY, scenario="load"):
+    judgements = judge(measurements, audit, rows(), scale="small", scenario=scenario, marks=["hollow"])["judgements"]
+    return next(row["verdict"] for row in judgements if row["id"] == objective)
+
+
+def rpc(method, slowest, errors=None):
+    failed = sum((errors or {}).values())
+    counts = {"calls": 66, "failed": failed, "refused": failed, "errors": errors or {}}
+    return {"method": method, "caller": "checks", "write": True, "p50": None, "p99": None, "max": slowest, **counts}
+
+
+@pytest.mark.parametrize(
+    ("updates", "others", "expected"),
+    [(170, 90, "fail"), (170, 4000, "fail"), (4000, 90, "invalid"), (None, 90, "fail"), (None, 4000, "invalid")],
+)
+def test_a_check_that_timed_out_is_excused_only_if_answered_calls_were_slow(updates, others, expected):
+    calls = [rpc("UpdateService", updates, {TIMEOUT: 5}), rpc("Heartbeat", others)]
+    rpcs = {"rows": calls, "refused": {"value": 5, "unit": "calls"}, "cpu_shortage": STARVED}
+    assert verdict("calls-refused", {"rpcs": rpcs}) == expected
+
+
+@pytest.mark.parametrize(("slowest", "expected"), [(170, "fail"), (4000, "invalid")])
+def test_a_timed_call_that_timed_out_is_excused_only_if_answered_calls_were_slow(slowest, expected):
+    latency = {"calls": 100, "ok": 95, "withheld": 0, "errors": {TIMEOUT: 5}, "timeouts": {TIMEOUT: 5}}
+    latency["response_time"] = {"max": {"value": slowest, "unit": "ms", "starved": 0.6}}
+    assert verdict("calls-answered", {"latency": latency}) == expected
+
+
+@pytest.mark.parametrize(
+    ("slowest", "error", "audit", "expected"),
+    [
+        (4000, TIMEOUT, BUSY, "invalid"),
+        (170, TIMEOUT, BUSY, "fail"),
+        (4000, "no bucket (UNKNOWN)", BUSY, "fail"),
+        (4000, TIMEOUT, {}, "fail"),
+    ],
+)
+def test_a_create_that_timed_out_is_excused_only_if_answered_calls_were_slow(slowest, error, audit, expected):
+    run = {"create": {"failed": 0, "ambiguous": 2}, "rpcs": {"rows": [rpc("CreateService", slowest, {error: 2})]}}
+    assert verdict("failed-creations", run, audit) == expected
+
+
+@pytest.mark.parametrize(
+    ("late_calls", "audit", "expected"),
+    [(900, BUSY, "invalid"), (900, {}, "fail"), (0, BUSY, "fail"), (20, BUSY, "fail")],
+)
+def test_goroutines_are_excused_only_if_as_many_calls_queue(late_calls, audit, expected):
+    run = {
+        "kept": {"goroutines": {"value": 437, "unit": "goroutines"}},
+        "hollow": {"nodes": 100, "missed_deadlines": late_calls},
+    }
+    assert verdict("kept-goroutines", run, audit, "scorecard") == expected
