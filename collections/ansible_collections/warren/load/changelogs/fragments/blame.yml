@@ -8,3 +8,5 @@ bugfixes:
     slow for a login, no longer excuses a miss.
   - A busy host excuses calls that time out only if answered calls were slow too. It now also excuses creates that time out,
     goroutines that only queue, and the effects of the hollow workers' late heartbeats.
+  - A panic at another line is a problem of its own, in a run and on the scorecard. So is another wrong field or refused RPC
+    in a later part.

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 from collections.abc import Sequence
 
 from ..records.measurements.tree import Measurements
@@ -32,11 +33,20 @@ class CauseKey:
     def explains(self, later: CauseKey) -> bool:
         """Return whether the problem of a run that does more only repeats this one, or one of its effects."""
         miss = later.misses[0]
+        if later.signs and self.signs.isdisjoint(later.signs):
+            return False
         if self.misses[0].family == miss.family == "containers" and self.changed and later.example is not None:
             return later.example in self.changed and any(own.topic == miss.topic for own in self.misses)
         return any(own.name == miss.name for own in self.misses)
 
 
 def signs_of(miss: Miss, measurements: Measurements) -> frozenset[str]:
-    """Return what the measurements know of a miss beyond its objective. A run may have several crashes."""
+    """Return the wrong fields or the refused RPCs of a miss. The sign of a crash is its crash_site()."""
+    if miss.name == "calls-refused":
+        return frozenset(row.method for row in measurements.rpcs.rows if row.refused)
     return frozenset(measurements.replies.fields if miss.name == "wrong-replies" else ())
+
+
+def crash_site(stack: Sequence[str]) -> str:
+    """Return what crashes with one cause share: the innermost frame, or else the message without its numbers."""
+    return stack[1] if stack[1:] else re.sub(r"\d\w*", "", "".join(stack))

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ...module_utils.judge.cause_key import crash_site
 from ..measure.processes import start_crashes
 
 if t.TYPE_CHECKING:
@@ -43,7 +44,7 @@ def stacks(sides: Iterable[tuple[str, RunSet]]) -> list[CrashStack]:
         for _what, stack, title, lines in (
             crash for document in (*runs.broken, *runs.documents) for crash in of_run(document)
         ):
-            distinct.setdefault((side, *(stack[1:] or [title])), CrashStack(side=side, title=title, lines=lines))
+            distinct.setdefault((side, crash_site(stack) or title), CrashStack(side=side, title=title, lines=lines))
     return list(distinct.values())
 
 

@@ -209,7 +209,7 @@ def document_cases(document: Results, folder: str = "") -> list[JUnitCase]:
         cases.insert(0, JUnitCase(PHASES, "start-up", "error", 0.0, "crash", start_crashes.title(crashes[0]), stacks))
     blocks: dict[str, Problem] = {}
     with contextlib.suppress(KeyError):  # incomplete results must still give CI their verdicts
-        blocks = {name: problem for problem in run_problems(document) for name in problem.objectives}
+        blocks = {name: problem for problem in reversed(run_problems(document)) for name in problem.objectives}
     objectives = [objective_case(entry, blocks.get(entry["id"])) for entry in judgement["objectives"]]
     judge = JUnitCase(PHASES, "judge")
     any_red = any(case.state in RED for case in (*cases, *objectives))

@@ -12,7 +12,7 @@ from ...module_utils.api.known_defects import DEFECTS
 from ...module_utils.judge import cause_evidence, causes, row_defaults
 from ...module_utils.judge.blame import NOT_UNDONE
 from ...module_utils.judge.cause_evidence import Miss
-from ...module_utils.judge.cause_key import CauseKey, signs_of
+from ...module_utils.judge.cause_key import CauseKey, crash_site, signs_of
 from ...module_utils.judge.cause_table import START_CRASH
 from ...module_utils.judge.model import Judgement, Verdict
 from ...module_utils.records.run_names import index_of
@@ -26,10 +26,11 @@ from .model import Problem
 from .problem_text import CauseGroup, describe, named_causes
 
 _ORDER = ("fail", "error", "invalid", "not judged", "inconclusive")
+_NO_STACK = "an exit without a stack"
 
 
 def problems(document: Results, findings: Sequence[Finding]) -> tuple[Problem, ...]:
-    """Return the problems of a run, causes first. Each objective and each finding belongs to at most one."""
+    """Return the problems of a run, causes first. Only crashes at different sites share an objective."""
     # Always report a failure of the last phases, because it may leave nodes or a lock behind.
     late_failures = [finding for finding in findings if finding.phase in LAST_PHASES]
     unsorted = _Unsorted(
@@ -39,7 +40,7 @@ def problems(document: Results, findings: Sequence[Finding]) -> tuple[Problem, .
     described: list[Problem] = []
     for group in (*groups, *(CauseGroup("error", [], [finding]) for finding in late_failures)):
         problem = describe(group, document)
-        problem = dataclasses.replace(problem, cause_key=_key(group, problem, document))
+        problem = dataclasses.replace(problem, cause_key=_key(group, document))
         repeated = any((earlier.advice, earlier.command) == (problem.advice, problem.command) for earlier in described)
         described.append(dataclasses.replace(problem, advice="", command="") if repeated else problem)
     return tuple(described)
@@ -63,7 +64,7 @@ def verdict_reason(document: Results, described: Sequence[Problem]) -> str:
     return f"{reason}. The run has {pluralize(len(other_problems), 'more failure')}" if other_problems else reason
 
 
-def _key(group: CauseGroup, problem: Problem, document: Results) -> CauseKey | None:
+def _key(group: CauseGroup, document: Results) -> CauseKey | None:
     rows = [row for row in group.rows if row["verdict"] == "fail"]
     if not rows:
         return None
@@ -73,14 +74,38 @@ def _key(group: CauseGroup, problem: Problem, document: Results) -> CauseKey | N
     history = document.get("histories", {}).get(main["id"])
     defects = set(DEFECTS).difference(document["run"].get("fixed", ()))
     is_known = any(causes.defect_explains(name, main, document) for name in defects)
+    signs = {sign for miss in misses for sign in signs_of(miss, table.measurements)}
+    signs.update(filter(None, (_site(finding, document) for finding in group.findings)))
     return CauseKey(
         main["id"],
         next((finding.id for finding in group.findings if finding.objective == main["id"]), ""),
-        signs_of(misses[0], table.measurements).union(problem.stack[1:2]),
+        frozenset(signs),
         misses,
         table.measurements.invariants.changed_services,
         index_of(history["subject"]) if history and not is_known else None,
     )
+
+
+def _site(finding: Finding, document: Results) -> str | None:
+    """Return the site of the crash that a finding reports, or None if it reports none."""
+    if finding.objective != "process-stability" and finding.id != start_crashes.FINDING:
+        return None
+    measurements = document["measurements"]
+    stacks = [crash.stack for crash in measurements.start_crashes]
+    stacks += [row.log.crash for row in measurements.resources.nodes]
+    shown = (stack for stack in stacks if stack and (start_crashes.frames(stack) or stack)[0] in finding.details[:2])
+    return next(map(crash_site, shown), _NO_STACK)
+
+
+def _by_site(group: CauseGroup, document: Results) -> list[CauseGroup]:
+    """Split off the panics at other sites than the first. An exit without a stack may be an effect of any."""
+    by_site: dict[str, list[Finding]] = {}
+    for finding in group.findings if group.is_crash else ():
+        if (site := _site(finding, document)) and site != _NO_STACK:
+            by_site.setdefault(site, []).append(finding)
+    others = [CauseGroup(group.verdict, group.rows[:1], findings) for findings in list(by_site.values())[1:]]
+    remaining = [finding for finding in group.findings if not any(finding in other.findings for other in others)]
+    return [dataclasses.replace(group, findings=remaining), *others]
 
 
 def _restates(finding: Finding, row: Judgement) -> bool:
@@ -103,7 +128,8 @@ class _Unsorted:
             # Whatever else went wrong may follow from the broken test bed.
             failure = Finding("test-bed", "problem", test_bed.failure, advice=test_bed.remedy)
             return [CauseGroup(verdict, self._rows, self._take(lambda finding: finding.severity == "problem"), failure)]
-        groups = [*self._listed_defects(), *self._failures(), *self._start_crashes()]
+        failures = [part for group in self._failures() for part in _by_site(group, self._document)]
+        groups = [*self._listed_defects(), *failures, *self._start_crashes()]
         groups += self._undecided("invalid")
         if doubtful := [group for group in groups if any(row["verdict"] == "invalid" for row in group.rows)]:
             doubtful[-1].in_doubt = True

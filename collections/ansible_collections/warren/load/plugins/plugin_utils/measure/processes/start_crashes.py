@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from ....module_utils.judge.cause_key import crash_site
 from ....module_utils.node.faults.fault_kinds import FATAL
 from ....module_utils.records.figures import Figure
 from ....module_utils.records.measurements.resources import Resources
@@ -42,10 +43,10 @@ def counted(measurements: Measurements, crashes: Sequence[StartCrashRow]) -> Mea
 
 
 def distinct(measurements: Measurements) -> list[StartCrashRow]:
-    """Return one crash for each stack, because a hundred workers may share one. Its ``node`` names them."""
-    by_stack: dict[tuple[object, ...], list[StartCrashRow]] = {}
+    """Return one crash for each site, because a hundred workers may share one. Its ``node`` names them."""
+    by_stack: dict[object, list[StartCrashRow]] = {}
     for crash in measurements.start_crashes:
-        by_stack.setdefault(tuple(crash.stack) or (crash.code,), []).append(crash)
+        by_stack.setdefault(crash_site(crash.stack) or crash.code, []).append(crash)
     return [load(StartCrashRow, {**group[0], "node": _node_names_text(group)}) for group in by_stack.values()]
 
 

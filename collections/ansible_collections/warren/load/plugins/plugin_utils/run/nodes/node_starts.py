@@ -9,6 +9,7 @@ import re
 from collections.abc import Collection, Iterator
 
 from ....module_utils.api.known_defects import START_PANIC
+from ....module_utils.judge.cause_key import crash_site
 from ....module_utils.records.measurements.start import StartCrashRow
 from ....module_utils.records.sampling import SamplerResult
 from ....module_utils.records.shapes import load
@@ -103,7 +104,7 @@ def _fail_if_exited(run: Run, host: StageHost) -> None:
 
 
 def _record(run: Run, host: StageHost, crash: StartCrashRow) -> None:
-    is_new = all(earlier.stack != crash.stack for earlier in crashes(run))
+    is_new = all(crash_site(earlier.stack) != crash_site(crash.stack) for earlier in crashes(run))
     run.state.start_crashes[crash.node] = crash
     if run.state.restores:
         run.fail("bring-up", f"{start_crashes.title(crash)}.")
