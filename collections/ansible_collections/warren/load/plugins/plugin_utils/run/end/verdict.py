@@ -110,7 +110,8 @@ def _unexplained_phases(outcome: Outcome, judgements: Sequence[Judgement]) -> li
     def is_error(phase: PhaseRow) -> bool:
         if "spoiled_by" in phase:  # a step must not be left out for a miss that the run does not have
             return phase["spoiled_by"] not in missed
-        was_starved = phase["name"] in starved_phases and causes.phase_family(phase) in invalid_families
+        lacked_cpu = phase["name"] in starved_phases or "hollow" in starved_phases
+        was_starved = lacked_cpu and causes.phase_family(phase) in invalid_families
         return phase["status"] == "failed" and not was_starved
 
     return [phase["name"] for phase in outcome["phases"] if is_error(phase)]
