@@ -152,7 +152,7 @@ def test_a_round_that_was_not_seen_whole_is_not_hidden_by_a_slower_one():
 
 def test_a_peak_names_the_phase_of_its_round():
     creates = merge_rounds([result(created(moment)) for moment in (1000.0, 1100.0, 1200.0)])
-    resources = {"manager_rss_max": {"at": 1105.0, "coverage": "1 of 1 manager"}}
+    resources = {"manager_rss_max": {"coverage": "1 of 1 manager"}, "managers": [{"rss_peak_at": 1105.0}]}
     outcome = fold(built_in_steps("load"), {"create": creates}, {}, observations_of(resources=resources))
     found = outcome["measurements"]["resources"]
     assert found["peaks"]["manager"] == {"phase": "await", "after": 3.0}

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.records.step import StepRecord
 from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.agreement import agreement_metrics
 
 
@@ -13,5 +14,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.agreemen
 )
 def test_managers_that_were_not_compared_do_not_agree(refusing, value, unjudged):
     check = {"differing": 0, "compared": [], "refusing": refusing}
-    count = agreement_metrics([{"measurements": {"agreement": check}}])["differing"]
+    count = agreement_metrics([StepRecord(measurements={"invariants": {"services": 1}, "agreement": check})], [])[
+        "differing"
+    ]
     assert (count["value"], count.get("unjudged")) == (value, unjudged)

@@ -5,6 +5,8 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.checks import Failing
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.invariants import describe_reply_limit
 
 
@@ -12,5 +14,5 @@ from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.invarian
     ("seconds", "start"), [(None, ""), (0, "Already"), (600, "In about 10 min,"), (259200, "In about 3 days,")]
 )
 def test_when_leaked_records_outgrow_a_reply(seconds, start):
-    text = describe_reply_limit({"reply_limit_in": seconds, "fullest_node": "w1"})
+    text = describe_reply_limit(load(Failing, {"reply_limit_in": seconds, "fullest_node": "w1"}))
     assert text.partition(" the records of w1")[0] == start

@@ -10,6 +10,8 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api.call_times import CallTimes
 from ansible_collections.warren.load.plugins.module_utils.api.errors import ErrorText, facts_of, from_message
 from ansible_collections.warren.load.plugins.module_utils.generator.timing.calling import describe
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
+from ansible_collections.warren.load.plugins.module_utils.records.step import StepRecord
 from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.replies import reply_totals
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.fold import fold
 from ansible_collections.warren.load.tests.support.observations import observations_of
@@ -69,5 +71,5 @@ def test_a_method_that_was_never_called_has_no_row():
 
 
 def test_wrong_replies_to_polls_are_counted():
-    totals = reply_totals([{"rpcs": {"ListContainers": {"wrong": {"a record came twice": 3}}}}])
+    totals = reply_totals([load(StepRecord, {"rpcs": {"ListContainers": {"wrong": {"a record came twice": 3}}}})])
     assert (totals["checked"], totals["wrong"]["value"], totals["examples"]) == (3, 3, ["a record came twice"])
