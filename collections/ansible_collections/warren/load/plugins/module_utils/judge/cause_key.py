@@ -15,7 +15,7 @@ from .cause_evidence import Miss
 
 @dataclasses.dataclass(frozen=True)
 class CauseKey:
-    """Problems with equal keys have the same cause. explains() also knows a problem's effects."""
+    """is_shared_by() compares the causes of any two problems. explains() also knows a problem's effects."""
 
     judgement: str
     """The id of the main miss."""
@@ -23,12 +23,16 @@ class CauseKey:
     """The id of the finding that restates it."""
     signs: frozenset[str]
     """What tells two causes of one miss apart, such as the place of a panic."""
-    misses: Sequence[Miss] = dataclasses.field(compare=False)
+    misses: Sequence[Miss]
     """The main miss, and then its effects."""
-    changed: Sequence[int] = dataclasses.field(compare=False)
+    changed: Sequence[int]
     """The indexes of the services whose containers changed."""
-    example: int | None = dataclasses.field(compare=False)
+    example: int | None
     """The index of the service that shows the main miss, unless a known defect may have hit that one."""
+
+    def is_shared_by(self, other: CauseKey) -> bool:
+        is_alike = (self.judgement, self.finding, self.signs) == (other.judgement, other.finding, other.signs)
+        return is_alike and self.explains(other)
 
     def explains(self, later: CauseKey) -> bool:
         """Return whether the problem of a run that does more only repeats this one, or one of its effects."""

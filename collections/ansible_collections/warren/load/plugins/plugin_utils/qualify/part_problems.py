@@ -43,12 +43,15 @@ def of_part(problem: Problem, part: str) -> Problem:
 def merged(parts: Sequence[PartResult], failures: Sequence[RowFailure] = ()) -> Iterator[Problem]:
     """Yield the problems of all parts. One that several parts have is yielded for the first, and names the others."""
     by_cause: dict[object, list[tuple[Problem, str]]] = {}
+    firsts: list[Problem] = []
     for part in parts:
         for problem in part.problems:
             origins = [failure.cause or failure for failure in failures if failure.problem is problem]
             is_repeat = origins and all(origin.part is not part for origin in origins)
-            key = part.host_error or (origins[0].problem if is_repeat else problem).cause_key or id(problem)
-            by_cause.setdefault(key, []).append((problem, part.name))
+            first = origins[0].problem if is_repeat else problem
+            first = next((other for other in firsts if _share_cause(other, first)), first)
+            firsts.append(first)
+            by_cause.setdefault(part.host_error or id(first), []).append((problem, part.name))
     green_parts = {part.name for part in parts if part.green}
     for (problem, name), *others in by_cause.values():
         if others:
@@ -61,6 +64,10 @@ def merged(parts: Sequence[PartResult], failures: Sequence[RowFailure] = ()) -> 
             yield of_part(dataclasses.replace(problem, effects=[*problem.effects, also]), name)
         else:
             yield of_part(problem, name)
+
+
+def _share_cause(first: Problem, second: Problem) -> bool:
+    return bool(first.cause_key and second.cause_key and first.cause_key.is_shared_by(second.cause_key))
 
 
 def with_one_command(problems: Sequence[Problem]) -> list[Problem]:

@@ -31,7 +31,8 @@ def change_containers(stored, part, services, objective="containers-stable"):
 
 def harm(stored, step, prompted):
     stored.miss("services", f"side-effects-{step.replace('_', '-')}")
-    effects = {"harmed": 1, "examples": [{"added": 2}], "phase": PHASES[step], "prompted": prompted}
+    example = {"service": "wl-0001", "written": False, "gone": False, "stopped": 0, "added": 2, "fields": []}
+    effects = {"harmed": 1, "examples": [example], "phase": PHASES[step], "prompted": prompted}
     stored.runs["services"]["measurements"]["steps"][step]["side_effects"] = effects
 
 
