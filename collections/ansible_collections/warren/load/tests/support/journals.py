@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.records import journal
+from ansible_collections.warren.load.plugins.module_utils.records.events import BY_TAG
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -21,3 +22,8 @@ def events_of(lines: Iterable[Mapping[str, object]]) -> list[Event]:
     events = list(journal.intact(map(dict, lines), damaged.append))
     assert not damaged, damaged
     return events
+
+
+def as_events(lines: Iterable[Mapping[str, object]]) -> list[Event]:
+    """Return lines that have only the fields which a test needs as events, without checking them."""
+    return [BY_TAG[str(line["event"])](**line) for line in lines]

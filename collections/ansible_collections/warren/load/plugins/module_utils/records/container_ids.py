@@ -22,9 +22,6 @@ if t.TYPE_CHECKING:
     from .journal import Journal
     from .messages import ContainerRecord
 
-EVENT = "containers"
-RECORDS = "records"  # the journal event for changes in container records, written by record_watch.py
-MOVED = "moved"  # the journal event for containers whose record names another node than before
 # The cleanup playbook keeps its journal in this folder. It lists containers that appeared after a run was killed.
 CLEANUP = "cleanup"
 
@@ -91,10 +88,7 @@ def service_histories(events: Iterable[ev.Event]) -> list[ServiceRow]:
     For a resized or updated service, ``rollouts`` lists (start time, convergence time, replicas) for each rollout, and
     ``retired`` lists any containers that the rollouts stopped. Times are Unix times, or None if unknown.
     """
-    logs = ServiceLogs()
-    for event in events:
-        logs.apply(event)
-    return [_row(log) for log in logs.by_id.values() if log.ids]
+    return [_row(log) for log in ServiceLogs(events).by_id.values() if log.ids]
 
 
 def _row(log: ServiceLog) -> ServiceRow:
@@ -144,9 +138,11 @@ class ServiceLog:
 class ServiceLogs:
     """Sorts a journal's events by service."""
 
-    def __init__(self) -> None:
+    def __init__(self, events: Iterable[ev.Event] = ()) -> None:
         self.by_id: dict[str, ServiceLog] = {}
         self.creates: dict[str, ev.CreateSent] = {}  # the last one of each name
+        for event in events:
+            self.apply(event)
 
     def apply(self, event: ev.Event) -> None:
         if isinstance(event, ev.CreateSent):

@@ -333,7 +333,6 @@ class Excused(Event, tag="excused"):
 
     since: float
     until: Real = ABSENT
-    services: object = ABSENT  # null, and read by nothing
 
 
 class SizeTried(Event, tag="size"):

@@ -19,7 +19,6 @@ from .shapes import Damaged, load
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
 
-BEGINS, ENDED = "phase-begins", "phase-ended"  # the journal events that mark the start and end of a phase
 # When a fault affects a node, a marker file named "hit-<node>" is created next to the journal.
 FAULT_MARKER_PREFIX = "hit-"  # followed by a node's name: the fault is in effect
 FAULT_STAYS = "fault-stays"  # marker file, created next to the journal if a fault could not be undone
@@ -48,7 +47,7 @@ class Journal:
         except OSError as error:
             self._record_error(error, 0)
 
-    def write(self, phase: str, *events: Line) -> None:
+    def write(self, phase: str, *events: Event) -> None:
         """Append a batch of events, adding ``t`` (Unix time in seconds) and ``phase`` to each."""
         now = time.time()
         lines = "".join(line_of(event, phase, now) for event in events)
@@ -83,10 +82,9 @@ class Journal:
         self._file = None
 
 
-def line_of(event: Line, phase: str, now: float) -> str:
+def line_of(event: Event, phase: str, now: float) -> str:
     """Return an event as a line of the journal."""
-    tag = event.TAG if isinstance(event, Event) else None
-    return json.dumps({"t": round(now, 6), "phase": phase, "event": tag, **event}, default=str) + "\n"
+    return json.dumps({"t": round(now, 6), "phase": phase, "event": event.TAG, **event}, default=str) + "\n"
 
 
 def read(path: str | os.PathLike[str], damaged: Callable[[str], None] | None = None) -> Iterator[Event]:

@@ -16,6 +16,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import error_kinds as kinds
+from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 from ansible_collections.warren.load.plugins.module_utils.records import journal, journal_migration
 from ansible_collections.warren.load.plugins.module_utils.records.journal import intact
 from ansible_collections.warren.load.plugins.module_utils.text.secret_values import REMOVED
@@ -189,7 +190,7 @@ def test_a_killed_run_of_0_1_gets_its_steps_and_rounds(tmp_path):
     folder = shutil.copytree(UNPACKED / "7f81323/interrupted", tmp_path / "run")
     before = {path: path.read_bytes() for path in folder.rglob("*.json*")}
     assert "steps" not in read_json(folder / "begun.json")
-    begun = [event["step"] for event in journal.read(folder / unfinished.JOURNAL) if event["event"] == journal.BEGINS]
+    begun = [event["step"] for event in journal.read(folder / unfinished.JOURNAL) if isinstance(event, ev.Begins)]
     assert begun[-2:] == ["create-2", "await-2"]
     assert set(begun) <= {step["key"] for step in unfinished.read_begun(folder)["steps"]}
     assert {"create", "await", "create-2"} <= unfinished.options(folder)["records"].keys()

@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.schema import mess
 from ansible_collections.warren.load.plugins.module_utils.generator.capacity import phase as capacity
 from ansible_collections.warren.load.plugins.module_utils.generator.capacity import trial, vitals
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import cleanup
+from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 from ansible_collections.warren.load.plugins.module_utils.records import journal
 from ansible_collections.warren.load.plugins.module_utils.records.run_names import new_run_id
 from ansible_collections.warren.load.plugins.module_utils.stats.growth import GrowthCurve
@@ -71,7 +72,7 @@ def test_a_doubled_container_fails_the_size_and_the_invariants(tmp_path, monkeyp
     assert run_phase(warren, tmp_path, "capacity", capacity, options)["measurements"]["cause"] == "duplicates"
     # A search excuses whatever happens after it has stopped its added nodes.
     with contextlib.closing(journal.Journal(tmp_path / "journal.jsonl")) as events:
-        events.write("capacity", {"event": "excused", "since": time.time(), "until": None, "services": None})
+        events.write("capacity", ev.Excused(since=time.time(), until=None))
     cleaned = run_phase(warren, tmp_path, "cleanup", cleanup, cleanup.Options(run_id), 4)
     assert cleaned["measurements"]["invariants"]["containers_extra"] == 1
 

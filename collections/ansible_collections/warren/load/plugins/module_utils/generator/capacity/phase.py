@@ -13,12 +13,12 @@ import typing as t
 from pathlib import Path
 
 from ...api.errors import WarrenError
+from ...records.events import Excused, SizeTried
 from ...records.measurements.capacity import CapacityResult, NextStep, SignRow, SizeRow
 from ...records.record import NULL
 from ...records.run_names import owning_run, run_id_of_claim
 from ...stats.growth import MIN_SIZES
 from ...text.units import clock, truncate_list
-from ..checks.events import EXCUSED
 from ..polling.observing import Observer, foreign_service_names, ready_workers
 from ..polling.retries import Retries
 from ..workload import GLOBAL, workload
@@ -86,7 +86,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Capacit
     finally:
         # Removing the added nodes may make Warren replace containers, so later container changes are not failures.
         if fleets.added:
-            reporter.event(EXCUSED, since=time.time(), until=None, services=None)
+            reporter.event(Excused(since=time.time(), until=None))
         with contextlib.suppress(WarrenError):  # the cleanup phase removes any remaining node records
             await load.resize_fleets(0)
     if reporter.stopped():
@@ -181,7 +181,9 @@ class _Search:
             SignRow(name=sign.name, used=sign.used and round(sign.used, 3), allowed=sign.allowed)
             for sign in self._trials.signs
         ]
-        self._reporter.event("size", **row)
+        event = SizeTried(size=size)
+        event.update(row)
+        self._reporter.event(event)
         return row
 
     def _next_step(self, size: int) -> NextStep:

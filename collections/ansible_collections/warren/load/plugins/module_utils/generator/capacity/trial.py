@@ -16,13 +16,13 @@ from ...judge.limits import limit_text
 from ...judge.model import Judgement
 from ...node.inspection.host import usable_cpus
 from ...records.audit import StepAudit
+from ...records.events import Excused
 from ...records.measurement import require
 from ...records.measurements.calls import LatencyResult
 from ...records.measurements.capacity import SizeFailure, Trial
 from ...records.measurements.checks import Replies
 from ...stats.starvation import is_starved
 from ...text.units import all_of, convert, pluralize, quantity
-from ..checks.events import EXCUSED
 from ..checks.reply_checks import merge_summaries
 from ..phases import latency
 from ..phases.throughput import BUSY, MAX_OPEN_LOOP_CALLS
@@ -94,18 +94,18 @@ class TrialRunner:
         since, removes_nodes = time.time(), shape.nodes < self._load.nodes + self._fleets.added
         # Do not blame Warren for replacing containers if the search itself removed or overloaded their workers.
         if removes_nodes:
-            reporter.event(EXCUSED, since=since, until=None, services=None)
+            reporter.event(Excused(since=since, until=None))
         row = await self._apply_and_measure(shape, reporter, recovery)
         if removes_nodes or reporter.stopped() or any(failure.cause in OVERLOAD_CAUSES for failure in row.failures):
             self._disturbed_at = time.time()
-            reporter.event(EXCUSED, since=since, until=None, services=None)
+            reporter.event(Excused(since=since, until=None))
         elif (
             self._disturbed_at
             and not row.failures
             and time.time() > self._disturbed_at + self._wall_seconds(OVERLOAD_SETTLE_TIME)
         ):
             self._disturbed_at = None
-            reporter.event(EXCUSED, since=since, until=time.time(), services=None)
+            reporter.event(Excused(since=since, until=time.time()))
         return row
 
     async def _apply_and_measure(self, shape: LoadSize, reporter: Reporter, recovery: bool) -> Trial:
@@ -306,7 +306,9 @@ def _objective_failure(
 ) -> SizeFailure:
     """Build the SizeFailure for a failed objective, blaming the load generator if it may have caused the failure."""
     value = ("at least " if judgement["at_least"] else "") + quantity(require(judgement["value"]), judgement["unit"])
-    limit = limit_text(require(judgement["limit"]), judgement["unit"], judgement["direction"], inclusive=judgement["inclusive"])
+    limit = limit_text(
+        require(judgement["limit"]), judgement["unit"], judgement["direction"], inclusive=judgement["inclusive"]
+    )
     text = f"{judgement['label']} was {value} (limit {limit})"
     saturated = generator is not None and generator.cpu + generator.cpu_wait >= BUSY
     if judgement["verdict"] != "invalid" and not (cause == "calls" and saturated):

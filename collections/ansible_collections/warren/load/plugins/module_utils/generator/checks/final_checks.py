@@ -16,6 +16,7 @@ from ...records import journal
 from ...records.events import WrongReply
 from ...records.measurements.checks import FinalCheck
 from ...records.record import ABSENT, NULL
+from ...records.run_containers import Reported, Retirement, Unreported
 from ...records.run_names import run_id_of, run_id_of_failing
 from ...records.unreadable import UnreadableTally
 from ..claims.claims import renewing
@@ -130,7 +131,7 @@ class FinalChecks:
 
     async def wait_for_stops(
         self, services: Collection[ServiceRecord], timeout: float, run_id: str | None
-    ) -> dict[str, retirements.Retired]:
+    ) -> dict[str, Retirement]:
         """Wait until the workers have had time to stop the containers that Warren retired, and return those.
 
         Call this between before_deletes() and the deletes, because the purge stops them too.
@@ -141,25 +142,25 @@ class FinalChecks:
         retired = retirements.retired(
             history, active_ids, self._ready_ids or (), {service.id for service in services}, timeout
         )
-        last_due = max((retirement["due"] for retirement in retired.values()), default=0.0)
+        last_due = max((retirement.due for retirement in retired.values()), default=0.0)
         end = time.monotonic() + min(timeout, last_due - time.time()) + CLOCK_MARGIN
         async with renewing(self._cluster, run_id if end > time.monotonic() else None):
             while (seconds_left := end - time.monotonic()) > 0 and not reporter.stopped():
                 reporter.extend()
                 reporter.progress(0, 0, "records", "giving the workers time to stop the retired containers")
                 await reporter.pause(min(seconds_left, FOLLOW_INTERVAL))
-        return {name: retirement for name, retirement in retired.items() if retirement["due"] <= time.time()}
+        return {name: retirement for name, retirement in retired.items() if retirement.due <= time.time()}
 
-    async def unreported_stops(self, retired_ids: Collection[str]) -> retirements.Unreported | None:
+    async def unreported_stops(self, retired_ids: Collection[str]) -> Unreported | None:
         """Return the retired containers that Warren still lists as running, or None if it does not answer."""
         try:
             records = await Observer(self._cluster, time_left=self._reporter.time_left).containers()
         except WarrenError:
             return None
         running_ids = {record.id for record in records if record.actual_state == "running"}
-        return retirements.Unreported(at=time.time(), ids=sorted(running_ids.intersection(retired_ids)))
+        return Unreported(at=time.time(), ids=sorted(running_ids.intersection(retired_ids)))
 
-    def reported_running(self, *, hollow: bool) -> reported.Reported:
+    def reported_running(self, *, hollow: bool) -> Reported:
         """Return when Warren last reported each of the run's containers as running. Call after before_deletes()."""
         events = list(journal.read(self._reporter.journal.path))
         return reported.running_until(events, self._records, self.polled_at, hollow=hollow)

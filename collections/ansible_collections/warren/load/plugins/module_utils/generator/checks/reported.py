@@ -11,6 +11,7 @@ from __future__ import annotations
 import math
 import typing as t
 
+from ...records.run_containers import Reported
 from ..polling.observing import is_running
 from ..polling.record_watch import container_times
 from .container_history import RunHistory
@@ -20,15 +21,6 @@ if t.TYPE_CHECKING:
 
     from ...records.events import Event
     from ...records.messages import ContainerRecord
-
-
-class Reported(t.TypedDict):
-    """All times are Unix times."""
-
-    # By container: its node, the last poll that showed it running, and the first that showed its unrequested end.
-    containers: dict[str, tuple[str, float | None, float | None]]
-    # By node, when the run kept it from sending heartbeats. The end is None if it never came back.
-    silences: dict[str, list[tuple[float, float | None]]]
 
 
 def running_until(
@@ -52,11 +44,11 @@ def running_until(
         end_is_excused = not killed and history.may_end(container)
         containers[container.id] = container.node, last_running_at, None if end_is_excused else container.ended
     silences = {node: history.silences(node) for node in {node for node, _ran, _ended in containers.values()}}
-    return {
-        "containers": containers,
-        "silences": {
+    return Reported(
+        containers=containers,
+        silences={
             node: [(since, None if until == math.inf else until) for since, until in periods]
             for node, periods in silences.items()
             if periods
         },
-    }
+    )

@@ -13,25 +13,12 @@ from __future__ import annotations
 import math
 import typing as t
 
+from ...records.run_containers import Retirement
+
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterable
 
     from .container_history import Period, RunHistory
-
-
-class Retired(t.TypedDict):
-    node: str
-    service: str
-    wanted_until: float  # the Unix time of its retirement, or of the fault that led to it
-    since: float  # the Unix time from which its worker could have learnt of the retirement
-    due: float
-
-
-class Unreported(t.TypedDict):
-    """The retired containers that Warren still listed as running at the Unix time ``at``, after they were due."""
-
-    at: float
-    ids: list[str]
 
 
 def retired(
@@ -40,13 +27,13 @@ def retired(
     ready_nodes: Collection[str],
     service_ids: Collection[str],
     timeout: float,
-) -> dict[str, Retired]:
+) -> dict[str, Retirement]:
     """Return the containers that must stop, by id.
 
     ``active_ids`` are the containers that Warren still wants, ``ready_nodes`` its ready workers, and
     ``service_ids`` its services.
     """
-    must_stop: dict[str, Retired] = {}
+    must_stop: dict[str, Retirement] = {}
     for container in history.containers.values():
         service = container.service
         if container.last_ended is None or container.id in active_ids or container.node not in ready_nodes:
@@ -59,7 +46,7 @@ def retired(
         since = _in_contact_from(container.last_ended, silences, timeout)
         if since + timeout < service.deleted:
             until = min([container.last_ended, *(start for start, end in silences if end >= container.last_ended)])
-            must_stop[container.id] = Retired(
+            must_stop[container.id] = Retirement(
                 node=container.node, service=service.name, wanted_until=until, since=since, due=since + timeout
             )
     return must_stop

@@ -172,9 +172,9 @@ class Reporter:
         recent = [family for family, requested_at in self._requested_at.items() if now - requested_at < CAPTURE_LEAD]
         self._status.request_capture("+".join(recent), seconds)
 
-    def event(self, event: Event | str, **details: object) -> None:
+    def event(self, event: Event) -> None:
         """Write one event to the journal synchronously."""
-        self.journal.write(self.phase, {"event": event, **details} if isinstance(event, str) else event)
+        self.journal.write(self.phase, event)
 
     @contextlib.contextmanager
     def table(self, columns: Sequence[str], part: str = "") -> Iterator[samples.SampleTable]:

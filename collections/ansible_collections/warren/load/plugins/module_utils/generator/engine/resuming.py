@@ -8,7 +8,7 @@ from __future__ import annotations
 import itertools
 import typing as t
 
-from ...records.journal import BEGINS, ENDED
+from ...records.events import Begins, Ended, Event
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
@@ -27,9 +27,7 @@ class KilledInCleanup(ValueError):
         self.advice = {"playbook": "report", "run": run_id}
 
 
-def finished_steps(
-    run_id: str, events: Iterable[Mapping[str, t.Any]], steps: Sequence[Mapping[str, t.Any]]
-) -> dict[str, t.Any]:
+def finished_steps(run_id: str, events: Iterable[Event], steps: Sequence[Mapping[str, t.Any]]) -> dict[str, t.Any]:
     """Return the result of each step that finished before the run was killed, by step key.
 
     ``events`` are the run's journal entries. ``steps`` are the scenario's steps, as returned by Schedule.resumable.
@@ -40,13 +38,12 @@ def finished_steps(
     """
     steps = [{"creates": step["phase"] == LOADED[0], "awaits": step["phase"] == LOADED[1], **step} for step in steps]
     results: dict[str, t.Any] = {}
-    begin_events: dict[str, Mapping[str, t.Any]] = {}
+    begin_events: dict[str, Begins] = {}
     for event in events:
-        key = str(event.get("step"))
-        if event.get("event") == BEGINS:
-            begin_events[key] = event
-        elif event.get("event") == ENDED and not event["result"].get("stopped"):
-            results[key] = event["result"]
+        if isinstance(event, Begins):
+            begin_events[event.step] = event
+        elif isinstance(event, Ended) and event.result is not None and not event.result.get("stopped"):
+            results[event.step] = event.result
     if not begin_events:
         raise ValueError(f"Run {run_id} left no journal on the generator, so it cannot be resumed: start a new run.")
     if blocking_phase := next((step["phase"] for step in steps if step["resume"] == "never"), None):
@@ -57,15 +54,13 @@ def finished_steps(
     if "cleanup" in begin_events:
         raise KilledInCleanup(run_id)
     phases = {step["key"]: step["phase"] for step in steps}
-    if unknown_step := next(
-        (key for key, event in begin_events.items() if phases.get(key) != event.get("phase")), None
-    ):
+    if unknown_step := next((key for key, event in begin_events.items() if phases.get(key) != event.phase), None):
         raise ValueError(
             f"Run {run_id} had a step `{unknown_step}`, which this scenario lacks: use the scenario that the run "
             "was started with."
         )
     for step in (step for step in steps if step["creates"] and step["key"] in results):
-        if changed_names := _changed_settings(begin_events[step["key"]].get("options") or {}, step["asked"]):
+        if changed_names := _changed_settings(begin_events[step["key"]].options, step["asked"]):
             raise ValueError(
                 f"Run {run_id} created different services from the ones you asked for; these settings differ: "
                 f"{', '.join(changed_names)}. Use the settings that it was started with."

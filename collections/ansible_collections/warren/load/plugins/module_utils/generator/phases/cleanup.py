@@ -25,7 +25,6 @@ from ...records.unreadable import UnreadableTally
 from ...text.units import pluralize
 from ..checks import canaries, read_back
 from ..checks.container_history import RunHistory
-from ..checks.events import read_intact
 from ..checks.final_checks import FinalChecks
 from ..claims.claims import release, renewing
 from ..polling import withdrawal
@@ -244,7 +243,7 @@ def _container_history(cleanup: Cleanup, reporter: Reporter, checks: FinalChecks
     if not checks.polled_at:
         Changes(reporter).take(cleanup.containers_left.values(), now)
     damaged = UnreadableTally()
-    events = read_intact(reporter.journal.path, damaged)
+    events = list(journal.read(reporter.journal.path, damaged.callback_for(reporter.journal.path.name)))
     history = RunHistory(events, checks.spread.listed if checks.spread else None)
     return RunContainers(
         time=now,

@@ -35,6 +35,7 @@ from ...api.message_classes import PROTOBUF_IMPORT_ERROR
 from ...node import symptoms
 from ...node.state import state_folder
 from ...records import journal
+from ...records.events import Begins, Ended
 from ...records.record import ABSENT
 from ...records.step import StepRecord
 from ...text import masking, untrusted
@@ -228,7 +229,7 @@ def run_phase(
                 reporter.stop_if_disk_fills()
             reporter.limits = parse_limits(params["limits"] or {})
             journaled = options.journaled() if hasattr(options, "journaled") else dataclasses.asdict(options)
-            reporter.event(journal.BEGINS, step=step, options=journaled)
+            reporter.event(Begins(step=step, options=journaled))
             # If the cluster is about to be discarded, nothing will restart a stopped manager, so do not wait.
             retries = Retries(reporter, patient=not params.get("discard"))
             async with await retries(lambda: connect(params)) as cluster:
@@ -268,7 +269,7 @@ def run_phase(
     result = _run_or_fail(module, body, work_dir / f"{step}-error.txt") | _disk_state(run_dir)
     # Journal the result too, in case the controller is killed before it receives it.
     run_journal = journal.Journal(run_dir / "journal.jsonl")
-    run_journal.write(name, {"event": journal.ENDED, "step": step, "result": result})
+    run_journal.write(name, Ended(step=step, result=result))
     run_journal.close()
     change_keys = [*changing, *(would_change if module.check_mode else ())]
     measured = result.measurements or {}

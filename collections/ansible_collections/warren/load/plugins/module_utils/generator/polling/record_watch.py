@@ -36,7 +36,6 @@ if t.TYPE_CHECKING:
     from ...records.messages import ContainerRecord, NodeRecord
     from ..engine.reporter import Reporter
 
-STATES, NODES, SILENT = ev.StatesChanged.TAG, ev.NodesChanged.TAG, ev.WorkersSilent.TAG  # boundary
 MIN_SILENCE = 3 * HEARTBEAT
 NODE_POLL_INTERVAL = 10.0
 POLL_INTERVAL_FACTOR = 100  # polling uses at most 1/100 of the time

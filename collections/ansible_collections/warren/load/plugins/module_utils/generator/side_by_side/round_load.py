@@ -18,7 +18,7 @@ from ...api.cluster import require_name
 from ...api.errors import WarrenError
 from ...api.schema import message
 from ...api.timers import HEARTBEAT
-from ...records.journal import BEGINS
+from ...records.events import Begins, Created, CreateSent, Deleted, DeleteSent
 from ...records.measurements.checks import HeartbeatCommits, ReadBack
 from ...records.step import StepRecord
 from ..checks import lost_writes, read_back
@@ -79,7 +79,7 @@ class EqualLoad:
         """Create the services whose creates are not timed, on both sides at once and without pauses."""
         options = {"image": self._spec["image"], "replicas": self._spec["replicas"]}
         for side in self._sides:
-            side.reporter.event(BEGINS, options={**options, "kinds": [kind.journaled() for kind in self.work.kinds]})
+            side.reporter.event(Begins(options={**options, "kinds": [kind.journaled() for kind in self.work.kinds]}))
         await each(self._sides, self._fill)
 
     async def _fill(self, side: Side) -> None:
@@ -107,14 +107,14 @@ class EqualLoad:
 
     def _create_request(self, side: Side) -> bytes:
         kind, name = self._next_service(side)
-        side.reporter.event("create", service=name, replicas=kind.containers(self._spec["workers"]), mode=kind.mode)
+        side.reporter.event(CreateSent(service=name, replicas=kind.containers(self._spec["workers"]), mode=kind.mode))
         return _encoded(kind.request(name))
 
     def _record_created(self, side: Side, reply: bytes) -> None:
         with blaming(side):
             name = self._next_service(side)[1]
             service = require_name(decode_reply("CreateService", reply).service, name, "CreateService")
-        side.reporter.event("created", service=name, id=service.id, attempts=1)
+        side.reporter.event(Created(service=name, id=service.id, attempts=1))
         side.services.append(service)
 
     async def call_until(self, end: float) -> None:
@@ -225,10 +225,10 @@ class EqualLoad:
         with self._part("delete"):
             for index in self._timed_indexes:
                 for side in self._sides:
-                    side.reporter.event("delete", ids=[side.services[index].id])
+                    side.reporter.event(DeleteSent(ids=[side.services[index].id]))
                 await self._turns.both("DeleteService", lambda side, index=index: delete_request(side.services[index]))  # type: ignore[misc]
                 for side in self._sides:
-                    side.reporter.event("deleted", ids=[side.services[index].id])
+                    side.reporter.event(Deleted(ids=[side.services[index].id]))
                 await self._turns.both("ListServices")
 
     async def read_back(self, side: Side) -> None:

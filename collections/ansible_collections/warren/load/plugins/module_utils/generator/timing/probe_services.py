@@ -22,6 +22,7 @@ from ...api.errors import NotFound, Unreachable, WarrenError, text_of
 from ...api.schema import message
 from ...records import journal
 from ...records.container_ids import ContainerRecorder
+from ...records.events import Deleted, DeleteSent, Probed, ProbeSent
 from ...records.measurements import calls
 from ...records.run_names import is_foreign, probe_name, run_id_of_probe
 from ...text.units import pluralize
@@ -105,7 +106,7 @@ class ProbeServices:
         if self._count:  # read the journal now, so that it is not read while calls are timed
             self._recorder = ContainerRecorder(reporter)
             self._earlier_probes = sum(
-                event.get("event") == "probe" and run_id_of_probe(str(event.get("service"))) == self._run_id
+                isinstance(event, ProbeSent) and run_id_of_probe(event.service) == self._run_id
                 for event in journal.read(reporter.journal.path)
             )
 
@@ -213,7 +214,7 @@ class ProbeServices:
             return
         name = probe_name(self._run_id, self._earlier_probes + len(self._probes) + 1)
         request = self._kind.request(name)
-        self._reporter.event("probe", service=name)
+        self._reporter.event(ProbeSent(service=name))
         probe = Probe(name, time.monotonic())
         created = await self._cluster.create_service(request, self._timeout(CREATE_TIMEOUT))
         probe.done = time.monotonic()
@@ -223,7 +224,7 @@ class ProbeServices:
         else:
             probe.error = text_of(created.error) if created.error else "the reply to CreateService has no service"
         self._probes.append(probe)
-        self._reporter.event("probed", service=name, id=probe.id, error=probe.error)
+        self._reporter.event(Probed(service=name, id=probe.id, error=probe.error))
 
     async def _poll_during_window(self) -> None:
         read_seconds = 0.0
@@ -299,7 +300,7 @@ class ProbeServices:
         if not (is_confirmed or await self._confirm(probe)):
             self._failed_deletes += 1
             return
-        self._reporter.event("delete", ids=[probe.id])
+        self._reporter.event(DeleteSent(ids=[probe.id]))
         try:
             with contextlib.suppress(NotFound):
                 request = message("DeleteServiceRequest")(id=probe.id)
@@ -307,7 +308,7 @@ class ProbeServices:
         except WarrenError:
             self._failed_deletes += 1
         else:
-            self._reporter.event("deleted", ids=[probe.id])
+            self._reporter.event(Deleted(ids=[probe.id]))
 
     async def _confirm(self, probe: Probe) -> bool:
         request = message("GetServiceRequest")(id=probe.id)

@@ -13,12 +13,16 @@ import math
 import typing as t
 from collections import defaultdict
 
+from ....module_utils.generator.polling.record_watch import container_times
+from ....module_utils.records.container_ids import ServiceLogs
+from ....module_utils.records.events import Ended, WorkersReady
+from ....module_utils.records.measurement import value_at
 from ....module_utils.text.units import number, pluralize, quantity
 from ...display.blocks import Chart
 from ...measure.containers.anatomy import MEANING
 from ...phases import standalone_phase
 from . import charts_base as base
-from .series import MALFORMED_DATA_ERRORS, NODES, finite_float, rows, without_round
+from .series import NODES, finite_float, rows, without_round
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
@@ -85,47 +89,37 @@ def timeline(run: ChartedRun) -> Iterator[Chart]:
     )
 
 
-class _Service:
+class _Service(t.NamedTuple):
     """The events of one service, from the journal and the samples. Times are seconds since the run began."""
 
-    def __init__(self, sent: float, replicas: int) -> None:
-        self.sent_at = sent
-        self.deleted_at = math.inf
-        self.replicas: Points = [(sent, replicas)]
-        self.running: Points = []
-        self.placed: dict[str, float] = {}
+    name: str
+    sent_at: float
+    deleted_at: float
+    replicas: Points
+    running: Points
+    placed: dict[str, float]
 
 
 def _services(run: ChartedRun) -> tuple[list[_Service], dict[str, float]]:
     """Return the services that the run created, excluding probes, and each container's end time by id."""
-    by_name: dict[str, _Service] = {}
-    by_id: dict[str, _Service] = {}
-    end_times: dict[str, float] = {}
-    for event in run.journal:
-        kind, now = event["event"], event["t"]
-        with contextlib.suppress(*MALFORMED_DATA_ERRORS):
-            if kind == "create":
-                by_name.setdefault(event["service"], _Service(now, int(event["replicas"])))
-            elif event.get("id") and event.get("service") in by_name:
-                by_id[event["id"]] = by_name[event["service"]]
-            elif kind == "delete":
-                for key in by_id.keys() & event["ids"]:
-                    by_id[key].deleted_at = min(by_id[key].deleted_at, now)
-            elif kind == "rollout":
-                for key in by_id.keys() & event["replicas"]:
-                    by_id[key].replicas.append((now, int(event["replicas"][key])))
-            elif kind == "containers":
-                for key in by_id.keys() & event["of"]:
-                    by_id[key].placed = (
-                        dict.fromkeys(event["of"][key], event["at"] - run.start_unix_time) | by_id[key].placed
-                    )
-            elif kind == "records":
-                for key in by_id.keys() & event["of"]:
-                    by_id[key].running.append((event["at"] - run.start_unix_time, int(event["of"][key])))
-                for container in event["ended"]:
-                    end_times.setdefault(container, event["at"] - run.start_unix_time)
-    _add_sampled_start_times(run, by_name)
-    return list(dict.fromkeys(by_id.values())), end_times
+    start, times = run.start_unix_time, container_times(run.events)
+    services = [
+        _Service(
+            log.create.service,
+            log.create.t - start,
+            log.deleted - start,
+            [
+                (log.create.t - start, log.create.replicas),
+                *((step.began - start, step.replicas) for step in log.rollouts),
+            ],
+            [(at - start, count) for at, count in log.running],
+            {container: times.came[container] - start for container in log.ids},
+        )
+        for log in ServiceLogs(run.events).by_id.values()
+        if log.create
+    ]
+    _add_sampled_start_times(run, {service.name: service for service in services})
+    return services, {container: at - start for container, at in times.ended.items()}
 
 
 def _add_sampled_start_times(run: ChartedRun, by_name: dict[str, _Service]) -> None:
@@ -147,9 +141,9 @@ def _add_sampled_start_times(run: ChartedRun, by_name: dict[str, _Service]) -> N
     for name, times in running_times.items():
         service = by_name[name]
         first_polled = min(service.running, default=(math.inf, 0))[0]
-        service.running += [
+        service.running.extend(
             (time, count) for count, time in enumerate(sorted(times.values()), 1) if time < first_polled
-        ]
+        )
 
 
 def _running_total(run: ChartedRun, changes: Points) -> Points:
@@ -230,17 +224,17 @@ def workers(run: ChartedRun) -> Iterator[Chart]:
     """Chart the number of ready and down workers over time. There is no chart if no worker was ever missing."""
     curves: dict[str, Points] = {}
     ready_at_start = run.document["environment"].get("workers_ready")
-    polled = [(event["t"], finite_float(event["ready"])) for event in run.journal if event["event"] == "workers"]
+    start = run.start_unix_time
+    polled: Points = [(event.t - start, event.ready) for event in run.events if isinstance(event, WorkersReady)]
     down_nodes: set[str] = set()
     recovery = run.measurements.recovery
     for change in recovery.changes:
         down_nodes = down_nodes | {change.node} if change.status == "down" else down_nodes - {change.node}
         if recovery.ready_most is not None:
-            polled.append((change.time - run.start_unix_time, recovery.ready_most - len(down_nodes)))
-    for event in run.journal:
-        ready = ((event.get("result") or {}).get("measurements") or {}).get("nodes_ready")
-        if event["event"] == "phase-ended" and ready is not None:
-            polled.append((event["t"], finite_float(ready)))
+            polled.append((change.time - start, recovery.ready_most - len(down_nodes)))
+    for event in run.events:
+        if isinstance(event, Ended) and (ready := value_at(event.result, "measurements.nodes_ready")) is not None:
+            polled.append((event.t - start, ready))
     if polled:
         initial = [(0.0, finite_float(ready_at_start))] if ready_at_start else []
         curves["ready"] = initial + sorted(polled, key=lambda point: point[0])

@@ -13,7 +13,6 @@ import contextlib
 import csv
 import functools
 import gzip
-import json
 import math
 import re
 import typing as t
@@ -22,6 +21,8 @@ from collections import defaultdict
 from pathlib import Path
 
 from ....module_utils.api.errors import NotLeader, from_message
+from ....module_utils.records import journal
+from ....module_utils.records.events import Begins, Ended, Event
 from ....module_utils.records.measurement import value_at
 from ....module_utils.records.measurements.processes import ProcessRow
 from ...measure.clocks import Clocks
@@ -141,25 +142,19 @@ class ChartedRun:
             return float(timeline["zero"])
         if started := parse_timestamp(self.document["run"]["started"]):
             return self._clocks.from_controller(started.timestamp())
-        return float(self._events[0]["t"]) if self._events else 0.0
+        return self._events[0].t if self._events else 0.0
 
     @functools.cached_property
-    def _events(self) -> list[Row]:
-        events = []
-        for line in _lines(self.folder / "samples" / "journal.jsonl"):
-            with contextlib.suppress(*MALFORMED_DATA_ERRORS, RecursionError):
-                event = json.loads(line)
-                events.append({**event, "t": finite_float(event["t"]), "event": str(event["event"])})
-        return events
+    def _events(self) -> list[Event]:
+        try:
+            return list(journal.read(self.folder / "samples" / "journal.jsonl"))
+        except OSError:
+            return []
 
     @functools.cached_property
-    def journal(self) -> list[Row]:
-        """The journal's events, with ``t`` in seconds since the run began."""
-        return [
-            {**event, "t": event["t"] - self.start_unix_time}
-            for event in self._events
-            if abs(event["t"] - self.start_unix_time) < LONGEST_RUN
-        ]
+    def events(self) -> list[Event]:
+        """The journal's events. They keep their Unix times."""
+        return [event for event in self._events if abs(event.t - self.start_unix_time) < LONGEST_RUN]
 
     @functools.cached_property
     def calls(self) -> list[SampledCalls]:
@@ -249,7 +244,7 @@ class ChartedRun:
     @functools.cached_property
     def end(self) -> float:
         """The end of the time axis, just after the last sample or event, in seconds since the run began."""
-        times = [event["t"] for event in self.journal]
+        times = [event.t - self.start_unix_time for event in self.events]
         times += [usage["rss_bytes"][-1][0] for usage in self.usage.values() if usage["rss_bytes"]]
         for calls in self.calls:
             times += [call[0] for call in calls.answered] + [call[0] for call in calls.failed]
@@ -283,11 +278,9 @@ class ChartedRun:
         """The run's steps, faults and outages, sorted by start time. Background steps have the kind "beside"."""
         spans: list[Span] = []
         index_by_step: dict[str, int] = {}
-        phases_with_begin_event = {
-            str(event.get("phase")) for event in self.journal if event["event"] == "phase-begins"
-        }
-        for event in self.journal:
-            phase, begins = str(event.get("phase")), event["event"] == "phase-begins"
+        phases_with_begin_event = {event.phase for event in self.events if isinstance(event, Begins)}
+        for event in self.events:
+            phase, begins, now = event.phase, isinstance(event, Begins), event.t - self.start_unix_time
             name = str(event.get("step") or phase)
             if phase in PHASES and PHASES[phase].injects_fault:
                 continue
@@ -295,9 +288,9 @@ class ChartedRun:
             if begins or (phase not in phases_with_begin_event and name not in index_by_step):
                 index_by_step[name] = len(spans)
                 in_background = phase in PHASES and PHASES[phase].beside == "must"
-                spans.append(Span("beside" if in_background else "step", name, event["t"], None))
-            if name in index_by_step and (event["event"] == "phase-ended" or phase not in phases_with_begin_event):
-                spans[index_by_step[name]] = spans[index_by_step[name]]._replace(end=event["t"])
+                spans.append(Span("beside" if in_background else "step", name, now, None))
+            if name in index_by_step and (isinstance(event, Ended) or phase not in phases_with_begin_event):
+                spans[index_by_step[name]] = spans[index_by_step[name]]._replace(end=now)
         spans += self._incidents()
         return sorted(spans, key=lambda span: span.start)
 

@@ -10,14 +10,13 @@ import typing as t
 from collections.abc import Mapping
 from pathlib import Path
 
-from ....module_utils.generator.checks.events import read_intact
 from ....module_utils.judge.model import Judgement
 from ....module_utils.records import shapes
 from ....module_utils.records.audit import RunAudit
+from ....module_utils.records.journal import read as read_journal
 from ....module_utils.records.measurements.checks import LostWorkers
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.sampling import SamplerResult
-from ....module_utils.records.unreadable import UnreadableTally
 from ....module_utils.text.masking import NOTHING_KNOWN, Secrets
 from ...ansible_glue.shell import split_error
 from ...explain.families import histories
@@ -197,7 +196,7 @@ def _histories(
 ) -> dict[str, ExampleHistory]:
     """Return the histories of the misses, and add what only the journal has to ``measurements``."""
     misses = [row for row in judgements if row.get("failing") and row["verdict"] in ("fail", "invalid")]
-    events = read_intact(journal, UnreadableTally()) if misses and journal else []
+    events = list(read_journal(journal)) if misses and journal else []
     if not events:
         return {}
     replay = Replay(events)

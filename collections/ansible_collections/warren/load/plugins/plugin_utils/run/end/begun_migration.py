@@ -7,17 +7,17 @@ from __future__ import annotations
 
 import typing as t
 
-from ....module_utils.records.journal import BEGINS
+from ....module_utils.records.events import Begins, Event
 from ....module_utils.records.measurement import text_at
 from ...plan.expansion import built_in_steps
 
 
-def migrate(begun: dict[str, object], events: t.Iterable[t.Mapping[str, object]]) -> dict[str, object]:
+def migrate(begun: dict[str, object], events: t.Iterable[Event]) -> dict[str, object]:
     """Return a parsed begun.json with its ``steps``. Release 0.1 stored none, because it had only built-in scenarios.
 
     ``events`` are those of the run's journal, in which each create begins a round.
     """
     if begun.get("steps"):
         return begun
-    rounds = sum((event.get("event"), event.get("phase")) == (BEGINS, "create") for event in events)
+    rounds = sum(isinstance(event, Begins) and event.phase == "create" for event in events)
     return begun | {"steps": built_in_steps(text_at(begun, "run.scenario") or "load", {"rounds": rounds})}

@@ -17,7 +17,8 @@ from pathlib import Path
 from ....module_utils.node.state import state_folder
 from ....module_utils.node.system import process_table
 from ....module_utils.records import shapes
-from ....module_utils.records.journal import BEGINS, ENDED, FAULT_OVER, read
+from ....module_utils.records.events import Begins, Ended, Event
+from ....module_utils.records.journal import FAULT_OVER, read
 from ....module_utils.records.measurement import value_at
 from ....module_utils.records.step import StepRecord
 from ....module_utils.text import untrusted
@@ -148,7 +149,7 @@ def options(folder: Path) -> ReportOptions:
         if salvaged := phase.salvage(InterruptedStep(key, events[start_indexes[key] :], folder / "samples")):
             records[key] = StepRecord(measurements=salvaged)
     status = _read_and_delete(folder / "samples" / STATUS_FILE)
-    activity_times = [value_at(status, "updated"), *(value_at(event, "t") for event in events)]
+    activity_times = [value_at(status, "updated"), *(event.t for event in events)]
     last_activity_at = max(filter(None, activity_times), default=None)
     kill_message = f"the run was killed in phase {step['id']}"
     if status.get("phase") == step["phase"] and step["key"] in start_indexes:
@@ -175,7 +176,7 @@ def options(folder: Path) -> ReportOptions:
     }
 
 
-def _replay(events: t.Sequence[Document]) -> tuple[dict[str, StepRecord], dict[str, int]]:
+def _replay(events: t.Sequence[Event]) -> tuple[dict[str, StepRecord], dict[str, int]]:
     """Replay the journal, and return ``(records, start_indexes)``.
 
     By step key, ``records`` has the latest result, and ``start_indexes`` the index in ``events`` of the latest start.
@@ -183,11 +184,11 @@ def _replay(events: t.Sequence[Document]) -> tuple[dict[str, StepRecord], dict[s
     records: dict[str, StepRecord] = {}
     start_indexes: dict[str, int] = {}
     for index, event in enumerate(events):
-        if event.get("event") == BEGINS:
-            start_indexes[str(event["step"])] = index
-            records.pop(str(event["step"]), None)  # a resumed run repeats the step in which it was killed
-        elif event.get("event") == ENDED and isinstance(event.get("result"), dict):
-            records[str(event["step"])] = shapes.load(StepRecord, event["result"])
+        if isinstance(event, Begins):
+            start_indexes[event.step] = index
+            records.pop(event.step, None)  # a resumed run repeats the step in which it was killed
+        elif isinstance(event, Ended) and event.result is not None:
+            records[event.step] = shapes.load(StepRecord, event.result)
     return records, start_indexes
 
 

@@ -13,7 +13,6 @@ import math
 import time
 from pathlib import Path
 
-from ....module_utils.generator.checks.events import intact
 from ....module_utils.node.faults.fault_kinds import POWER_LOSS
 from ....module_utils.node.processes.loop_disk import DISK
 from ....module_utils.records import journal
@@ -43,7 +42,7 @@ def check_files(run: Run, step: Step, cut: TargetedFault) -> Result:
     row = cut["rows"][0]
     since = math.inf if row["evidence"].get("miss") else row["began"] - write_check.WINDOW
     try:
-        events = list(intact(journal.read(Path(run.work_dir, "journal.jsonl"), damage.callback_for("journal.jsonl"))))
+        events = list(journal.read(Path(run.work_dir, "journal.jsonl"), damage.callback_for("journal.jsonl")))
         outcome = file_check.check(_node_dir(run, cut["target"]) / DISK, events, probe_key, since)
     except OSError as error:
         raise StageError(f"The writes cannot be checked: {error.filename}: {error.strerror}.") from error

@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import contextlib
 import itertools
-import json
 import math
 import re
 import reprlib
@@ -21,7 +20,8 @@ from collections.abc import Callable
 from ansible.errors import AnsibleError
 
 from ....module_utils.node.containers.containerd import describe_progress
-from ....module_utils.records.journal import BEGINS, ENDED
+from ....module_utils.records.events import Begins, Ended, Event
+from ....module_utils.records.journal import line_of
 from ....module_utils.records.record import ABSENT
 from ....module_utils.records.step import StepRecord
 from ....module_utils.stats.summaries import number
@@ -117,7 +117,7 @@ def start(run: Run, host: StageHost, step: Step) -> Result:
     if not (job or _begin(run, host, step)):
         return {}
     if step["tasks"]:
-        _write_journal_event(run, host, step, event=BEGINS)
+        _write_journal_event(run, host, step, Begins(step=step["key"]))
         _look_for_edits(run, host, step, ended=False)
         return {"next": "task_file.yml"}
     _show_worker_answers(run, host, step)
@@ -257,7 +257,7 @@ def finish_task_file(run: Run, host: StageHost, step: Step) -> None:
     if step["phase"] != TASKS:
         run.state.records.setdefault(step["key"], {"measurements": raw_measurements})
         if not phase_of(step).module:
-            _write_journal_event(run, host, step, event=ENDED, result={})
+            _write_journal_event(run, host, step, Ended(step=step["key"], result={}))
         return
     try:
         duration = round(time.monotonic() - run.state.began[step["key"]], 3)
@@ -266,7 +266,7 @@ def finish_task_file(run: Run, host: StageHost, step: Step) -> None:
     except ValueError as error:
         raise StageError(f"{step['tasks']}: load_step_measurements {error}") from error
     _look_for_edits(run, host, step, ended=True)
-    _write_journal_event(run, host, step, event=ENDED, result=record)
+    _write_journal_event(run, host, step, Ended(step=step["key"], result=record))
 
 
 def _look_for_edits(run: Run, host: StageHost, step: Step, *, ended: bool) -> None:
@@ -324,11 +324,10 @@ def find_lost_step(run: Run, _host: StageHost) -> None:
             run.fail(step["id"], f"Step {step['id']} returned no measurements.")
 
 
-def _write_journal_event(run: Run, host: StageHost, step: Step, **event: object) -> None:
+def _write_journal_event(run: Run, host: StageHost, step: Step, event: Event) -> None:
     """Write a journal event for a step that runs a task file. Modules write their own events."""
     now = run.clocks.from_controller(time.time())
-    line = json.dumps({"t": round(now, 6), "phase": step["phase"], "step": step["key"], **event})
-    host.append(f"{run.work_dir}/journal.jsonl", f"{line}\n")
+    host.append(f"{run.work_dir}/journal.jsonl", line_of(event, step["phase"], now))
 
 
 def _parse_measurements(raw_measurements: object) -> dict[str, object]:

@@ -24,6 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.schema import mess
 from ansible_collections.warren.load.plugins.module_utils.generator.checks.fields import differences
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.generator.workload import Kind
+from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 from ansible_collections.warren.load.plugins.module_utils.text import masking
 from ansible_collections.warren.load.plugins.module_utils.text.failure_reasons import generalise
 from ansible_collections.warren.load.plugins.plugin_utils.ansible_glue.variables import EVALUATED, SERVICE_VALUES
@@ -54,9 +55,9 @@ def write_run(folder, small, kind, quotes):
     errors = [f"CreateService: no {quote} here (UNKNOWN)" for quote in quotes]
     (folder / "samples").mkdir()
     with Reporter(folder / "samples", "create", None) as reporter:
-        reporter.event("phase-begins", options={"image": "a", "replicas": 1, "kinds": [kind.journaled()]})
+        reporter.event(ev.Begins(options={"image": "a", "replicas": 1, "kinds": [kind.journaled()]}))
         for error in errors:
-            reporter.event("failed", service="wl-1", error=error)
+            reporter.event(ev.CreateFailed(service="wl-1", error=error))
         reporter.samples(("seconds", "error", "size"), [(0.5, error, 1234567890) for error in errors])
     options = copy.deepcopy(small)
     options["measurements"]["create"]["causes"] = dict.fromkeys(errors, 1)

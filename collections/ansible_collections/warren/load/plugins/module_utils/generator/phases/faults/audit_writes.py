@@ -12,12 +12,12 @@ import typing as t
 
 from ....api.cluster import ENQUEUE_SLACK, ENQUEUE_TIMEOUT
 from ....api.schema import message
+from ....records import journal
 from ....records.figures import Figure
 from ....records.measurements.faults import AuditWritesResult
 from ....records.run_names import run_id_of, run_id_of_failing
 from ....records.unreadable import UnreadableTally
 from ...checks import write_audit
-from ...checks.events import read_intact
 from ...checks.ledger import Ledger
 from ...checks.writes import AMBIGUOUS
 from ...polling.confirmed_lists import ConfirmedList
@@ -47,7 +47,7 @@ class Options:
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> AuditWritesResult:
     """Compare the journal with the leader's service list. Return the ``audit_writes`` module's measurements."""
     damaged = UnreadableTally()
-    ledger = Ledger(read_intact(reporter.run_dir / "journal.jsonl", damaged))
+    ledger = Ledger(journal.read(reporter.run_dir / "journal.jsonl", damaged.callback_for("journal.jsonl")))
 
     def is_of_load(name: str) -> bool:  # the steps that create probes and canaries check those
         return options.run_id in (run_id_of(name), run_id_of_failing(name))

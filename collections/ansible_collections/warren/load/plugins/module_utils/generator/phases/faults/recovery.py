@@ -24,11 +24,9 @@ from pathlib import Path
 from ....api.errors import WarrenError, is_transient
 from ....api.timers import HEARTBEAT, NODE_DOWN_AFTER, RECONCILER_TICK, SCHEDULER_TICK
 from ....records import defaults, journal
-from ....records.events import Created, CreateSent
+from ....records.events import Created, CreateSent, WorkerHit, WorkersBack
 from ....records.measurements.faults import NodeChange, RecoveryResult
 from ....records.run_names import run_id_of
-from ...checks.events import BACK
-from ...checks.events import HIT as HIT_EVENT
 from ...checks.ledger import Ledger
 from ...checks.placement import Sizes, Slot, journaled_size, size_of, slot_of, slots
 from ...engine import fault_marks
@@ -267,10 +265,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Recover
             heard_times = {
                 node: back_at or (until if node in tracker.ready else None) for node, back_at in back_times.items()
             }
-            shared_journal.write(reporter.phase, {"event": BACK, "since": episode.began, "at": heard_times})
+            shared_journal.write(reporter.phase, WorkersBack(since=episode.began, at=heard_times))
             for node in sorted(episode.nodes & tracker.status.keys()):
-                period = {"since": episode.began, "back": back_times.get(node), "until": until}
-                shared_journal.write(reporter.phase, {"event": HIT_EVENT, "node": node, **period})
+                hit = WorkerHit(node=node, since=episode.began, back=back_times.get(node), until=until)
+                shared_journal.write(reporter.phase, hit)
             if measured.settled:
                 (folder / fault_marks.RECOVERED).touch()
         return measured

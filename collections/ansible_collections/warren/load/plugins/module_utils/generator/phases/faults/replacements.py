@@ -12,12 +12,12 @@ import typing as t
 from collections import Counter
 
 from ....api.errors import WarrenError
+from ....records import events
 from ....records.figures import Figure
 from ....records.measurements.containers import KillContainersResult, ReportedEnd, UnreplacedContainer
 from ....records.run_names import run_id_of
 from ....stats.summaries import number
 from ....text.units import pluralize
-from ...checks.events import KILLED
 from ...checks.side_effects import Baseline
 from ...polling.observing import ENDED, Observer, check_positive, check_run_id, down_nodes, is_active, is_running
 from ...polling.record_watch import Changes, watched_records
@@ -157,7 +157,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> KillCon
         reporter.progress(replaced, total, "containers", text, now=bool(reason) or not tracker.unreplaced)
         if not tracker.unreplaced:
             ids = [victim["id"] for victim in options.killed]
-            reporter.event(KILLED, since=options.since, until=time.time(), ids=ids)
+            reporter.event(events.Killed(since=options.since, until=time.time(), ids=ids))
             break
         if reason:
             reporter.end_early(reason)

@@ -12,9 +12,9 @@ import typing as t
 from collections import Counter
 from pathlib import Path
 
+from ....records.events import Killed
 from ....records.journal import Journal
 from ....records.run_names import index_of, run_id_of
-from ...checks.events import KILLED
 from ...checks.placement import size_of
 from ...polling.observing import Observer, is_active, is_running, ready_workers
 from ...polling.retries import Query, Retries
@@ -62,7 +62,7 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
     )
     victims, since = choose(run_services, records, set(options.nodes).intersection(ready_workers(nodes))), time.time()
     with contextlib.closing(Journal(Path(options.run_dir, "journal.jsonl"))) as journal:
-        journal.write(PHASE, {"event": KILLED, "since": since, "ids": [victim["id"] for victim in victims]})
+        journal.write(PHASE, Killed(since=since, ids=[victim["id"] for victim in victims]))
     return {"victims": victims, "since": since}
 
 

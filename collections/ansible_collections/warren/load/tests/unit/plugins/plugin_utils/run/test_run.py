@@ -15,13 +15,14 @@ from ansible_collections.warren.load.plugins.module_utils.judge import per_step
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.judge.rows import ObjectiveError, load_rows
 from ansible_collections.warren.load.plugins.module_utils.node.state.lock import LEASE_TIMEOUT
-from ansible_collections.warren.load.plugins.module_utils.records.journal import BEGINS, ENDED
+from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import summary
 from ansible_collections.warren.load.plugins.plugin_utils.run.end import unfinished
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.fold import fold
 from ansible_collections.warren.load.plugins.plugin_utils.run.load import lanes
 from ansible_collections.warren.load.plugins.plugin_utils.run.load.steps import arguments as module_arguments
 from ansible_collections.warren.load.plugins.plugin_utils.run.load.steps import steps_for_host
+from ansible_collections.warren.load.tests.support.journals import as_events
 
 GROWTH = """
 steps:
@@ -173,12 +174,12 @@ def test_the_lock_outlasts_image_pulls_and_own_tasks(run):
 def journal(state, finished, running=None):
     """The events of a run that was killed in a step, or after the finished ones."""
     steps = {step["key"]: step for step in state.schedule.steps}
-    events = []
+    events, kind = [], {"image": "a", "replicas": 1}
     for key in (*finished, *([running] if running else [])):
         mark = {"t": 1.0, "phase": steps[key]["phase"], "step": key}
-        events.append(mark | {"event": BEGINS, "options": {"services": 1, "kinds": [{}]}})
+        events.append(mark | {"event": ev.Begins.TAG, "options": {"services": 1, **kind, "kinds": [kind]}})
         events += (
-            [mark | {"event": ENDED, "result": {"measurements": {"duration": 1.0, "first_sent": 1.0}}}]
+            [mark | {"event": ev.Ended.TAG, "result": {"measurements": {"duration": 1.0, "first_sent": 1.0}}}]
             if key != running
             else []
         )
@@ -202,9 +203,9 @@ def test_a_scenario_resumes_where_no_measurement_is_lost(run, count, running, sa
     events = journal(state, keys(state)[:count], running)
     if said:
         with pytest.raises(ValueError, match=said):
-            finished_steps("r", events, steps)
+            finished_steps("r", as_events(events), steps)
     else:
-        finished = finished_steps("r", events, steps)
+        finished = finished_steps("r", as_events(events), steps)
         state.state.resumed = finished
         assert [step["key"] for step in steps_for_host(state)] == keys(state)[count:]
 

@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.checks.invar
 from ansible_collections.warren.load.plugins.module_utils.generator.checks.placement import Spread
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.generator.polling.record_watch import Changes
+from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 from ansible_collections.warren.load.plugins.module_utils.records import journal
 
 pytestmark = pytest.mark.usefixtures("virtual_clock")
@@ -44,7 +45,7 @@ class Story:
 
     def write(self, event, **fields):
         self.now += 1
-        self.reporter.journal.write("step", {"event": event, "t": self.now, **fields})
+        self.reporter.journal.write("step", ev.BY_TAG[event](t=self.now, **fields))
 
     def poll(self):
         self.now += 1

@@ -10,6 +10,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.checks impor
 from ansible_collections.warren.load.plugins.module_utils.generator.checks import writes as model
 from ansible_collections.warren.load.plugins.module_utils.generator.checks.ledger import Ledger
 from ansible_collections.warren.load.plugins.module_utils.generator.checks.write_audit import measurements, sentences
+from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 from ansible_collections.warren.load.plugins.module_utils.records import journal
 from ansible_collections.warren.load.tests.support.journals import events_of
 
@@ -137,10 +138,8 @@ def test_many_are_told_with_a_few_names():
 def test_an_intent_after_a_kill_is_ambiguous_and_a_cut_line_is_no_event(tmp_path):
     path = tmp_path / "journal.jsonl"
     kept = journal.Journal(path)
-    kept.write("create", {"event": "create", "service": "a", "replicas": 0}, {"event": "started"})
-    kept.write(
-        "create", {"event": "created", "service": "a", "id": "1"}, {"event": "create", "service": "b", "replicas": 0}
-    )
+    kept.write("create", ev.CreateSent(service="a", replicas=0), ev.WorkersReady(ready=1))
+    kept.write("create", ev.Created(service="a", id="1"), ev.CreateSent(service="b", replicas=0))
     kept.close()
     with path.open("a") as file:
         file.write('{"event": "created", "serv')

@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.engine impor
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.status import Lease, Status, lease_text
 from ansible_collections.warren.load.plugins.module_utils.node.system import process_table
+from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 
 
 class Clock:
@@ -173,7 +174,7 @@ loop.run(main)
 
 def test_what_cannot_be_written_does_not_end_a_phase_but_fails_it(tmp_path):
     with Reporter(tmp_path / "gone", "latency", None) as reporter:
-        reporter.event("sent", index=1)
+        reporter.event(ev.WorkersReady(ready=1))
         reporter.samples(("a",), [])
         reporter.progress(1, 2, "calls", "text")
         assert reporter.stopped() is None
@@ -182,13 +183,13 @@ def test_what_cannot_be_written_does_not_end_a_phase_but_fails_it(tmp_path):
         "(No such file or directory): free up space there, or set warren_load_state_dir"
     )
     with Reporter(tmp_path / "gone", "latency", None) as reporter:
-        reporter.event("sent", index=1)
+        reporter.event(ev.WorkersReady(ready=1))
     assert "journal.jsonl could not be written (No such file or directory); 1 events" in reporter.ended_early
     with Reporter(tmp_path, "latency", 60.0) as reporter:
-        reporter.event("sent", index=1)
+        reporter.event(ev.WorkersReady(ready=1))
         reporter.samples(("a",), [(1,)])
     assert reporter.ended_early is None
-    assert json.loads((tmp_path / "journal.jsonl").read_text())["index"] == 1
+    assert json.loads((tmp_path / "journal.jsonl").read_text())["ready"] == 1
     assert (tmp_path / "latency-samples.csv.gz").exists()
 
 

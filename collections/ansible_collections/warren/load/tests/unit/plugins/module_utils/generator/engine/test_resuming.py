@@ -7,7 +7,8 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.resuming import finished_steps
-from ansible_collections.warren.load.plugins.module_utils.records.journal import BEGINS, ENDED
+from ansible_collections.warren.load.plugins.module_utils.records import events as ev
+from ansible_collections.warren.load.tests.support.journals import as_events
 
 RUN_ID = "20261123-120102-4f1a"
 
@@ -23,14 +24,14 @@ def work(services=50, **other):
 def phase(name, stopped=None, options=None, **measurements):
     """The journal's events of a phase that ended."""
     result = {"measurements": measurements, "stopped": stopped}
-    begins = {"phase": name, "step": name, "event": BEGINS, "options": options or {}}
-    return [begins, {"phase": name, "step": name, "event": ENDED, "result": result}]
+    begins = {"phase": name, "step": name, "event": ev.Begins.TAG, "options": options or {}}
+    return [begins, {"phase": name, "step": name, "event": ev.Ended.TAG, "result": result}]
 
 
 def resumed(events, asked):
     modes = {"create": "if finished", "await": "if finished", "latency": "again"}
     steps = [{"key": name, "phase": name, "beside": "", "resume": mode, "asked": asked} for name, mode in modes.items()]
-    return finished_steps(RUN_ID, events, steps)
+    return finished_steps(RUN_ID, as_events(events), steps)
 
 
 CREATE = phase("create", options=work(), services=50, replicas=3, created=50)

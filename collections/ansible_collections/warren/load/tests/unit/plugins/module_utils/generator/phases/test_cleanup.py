@@ -18,6 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.phases impor
 from ansible_collections.warren.load.plugins.module_utils.generator.polling import retries
 from ansible_collections.warren.load.plugins.module_utils.generator.removal import purge
 from ansible_collections.warren.load.plugins.module_utils.node.processes import supervision
+from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 
 from .conftest import OTHER_RUN_ID, RUN_ID, DoubleClient
 
@@ -70,7 +71,7 @@ def test_an_id_that_only_a_create_gave_does_not_make_a_container_ours(run_phase,
     shop = cluster.add_service("shop")
     cluster.add_container(cluster.services.pop(shop.id))  # the list omits the service
     with Reporter(tmp_path, "create", 10, loop.Stop()) as reporter:
-        reporter.event("created", service=f"wl-{RUN_ID}-0001", id=shop.id)
+        reporter.event(ev.Created(service=f"wl-{RUN_ID}-0001", id=shop.id))
     run_phase(cleanup, OPTIONS)
     assert cluster.writes == []
 

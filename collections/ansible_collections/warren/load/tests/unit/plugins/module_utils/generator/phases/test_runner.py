@@ -21,6 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.recording import CUT_OFF
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import cleanup, runner
 from ansible_collections.warren.load.plugins.module_utils.generator.phases.runner import error_message
+from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 
 from .conftest import RUN_ID
 
@@ -116,7 +117,7 @@ def test_the_journal_on_the_generator_has_no_value_that_warren_quotes(module_in_
 
     async def phase(_cluster, _options, reporter):
         error = str(classify("UNKNOWN", "cannot store MadeUp1salt", "CreateService"))
-        reporter.event("failed", error=error)
+        reporter.event(ev.CreateFailed(service="a", error=error))
         return {"errors": {error: 1}}
 
     with pytest.raises(SystemExit):

@@ -33,6 +33,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.timing.probe
     probe_times,
 )
 from ansible_collections.warren.load.plugins.module_utils.records import container_ids, journal
+from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 from ansible_collections.warren.load.plugins.module_utils.records.measurements.calls import LatencyResult
 from ansible_collections.warren.load.plugins.module_utils.records.run_names import (
     owning_run,
@@ -267,7 +268,7 @@ def limited(tmp_path, cluster, scheduler, monkeypatch):
             with Reporter(tmp_path, "phase", 600, stop) as reporter, call_times.recording() as calls:
                 reporter.limits = limits
                 load = {"concurrency": senders, "services": 100, "image": "i", "replicas": 1}
-                reporter.journal.write("create", {"event": journal.BEGINS, "options": load})
+                reporter.journal.write("create", ev.Begins(options=load))
                 ran.probes = (await phase.run(cluster, given or options(), reporter))["probes"]
             ran.reason, ran.creates = reason(), calls.counts()["CreateService"]
             assert (reporter.ended_early, reporter.problems) == (None, [])

@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import Reje
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import await_containers, create
 from ansible_collections.warren.load.plugins.module_utils.generator.timing import timed_reads
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
+from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 from ansible_collections.warren.load.plugins.module_utils.records import journal
 from ansible_collections.warren.load.plugins.plugin_utils.measure.rounds import merge_rounds
 from ansible_collections.warren.load.tests.confusion.concurrent_reads import reads
@@ -100,7 +101,7 @@ def test_fault_scenarios_do_not_judge_them(scenario):
 
 def test_a_scenario_with_faults_that_is_judged_as_load_does_not_judge_them(run_phase, tmp_path):
     kept = journal.Journal(tmp_path / "journal.jsonl")
-    kept.write("recovery", {"event": journal.BEGINS})
+    kept.write("recovery", ev.Begins())
     kept.close()
     assert verdict({"create": run_phase(create, options()).measurements}, "reads-during-create-p99") == "not judged"
 

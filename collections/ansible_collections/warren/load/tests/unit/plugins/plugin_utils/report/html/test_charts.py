@@ -39,8 +39,9 @@ class Stored:
         return path
 
     def journal(self, *events):
+        common = {"phase": "create", "options": {"image": "a", "replicas": 1}}
         lines = [
-            json.dumps({"t": ZERO + at, "at": ZERO + at, "phase": "create", "event": kind, **more}) + "\n"
+            json.dumps({"t": ZERO + at, "at": ZERO + at, **common, "event": kind, **more}) + "\n"
             for at, kind, more in events
         ]
         (self.folder / "samples/journal.jsonl").write_text("".join(lines))

@@ -10,8 +10,8 @@ import os
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.calls import COLUMNS
+from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 from ansible_collections.warren.load.plugins.module_utils.records.events import CREATING_PHASES
-from ansible_collections.warren.load.plugins.module_utils.records.journal import BEGINS, ENDED
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
 from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import report_markdown
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import screen_lines
@@ -42,12 +42,12 @@ def left(home, events, scenario="load", run_id=RUN_ID, **files):
 
 def begins(phase, **options):
     load = {"image": "i", "replicas": 1} if phase in CREATING_PHASES else {}
-    return {"phase": phase, "event": BEGINS, "options": load | options}
+    return {"phase": phase, "event": ev.Begins.TAG, "options": load | options}
 
 
 def ended(phase, stopped=None, **measurements):
     result = {"measurements": measurements, "stopped": stopped, "audit": {}, "problems": [], "retries": {}}
-    return {"phase": phase, "event": ENDED, "result": result}
+    return {"phase": phase, "event": ev.Ended.TAG, "result": result}
 
 
 def reported(folder):

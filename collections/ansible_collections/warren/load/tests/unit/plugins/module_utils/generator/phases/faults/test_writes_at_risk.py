@@ -13,12 +13,11 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.generator.checks.canaries import MAX_AT_RISK
-from ansible_collections.warren.load.plugins.module_utils.generator.checks.events import read_intact
 from ansible_collections.warren.load.plugins.module_utils.generator.checks.ledger import Ledger
 from ansible_collections.warren.load.plugins.module_utils.generator.engine import loop
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.generator.phases.faults.writes_at_risk import WritesAtRisk
-from ansible_collections.warren.load.plugins.module_utils.records.unreadable import UnreadableTally
+from ansible_collections.warren.load.plugins.module_utils.records.journal import read as read_journal
 from ansible_collections.warren.load.tests.support.replicated_warren import Managers, status
 from ansible_collections.warren.load.tests.support.virtual_clock import VirtualClock
 
@@ -73,7 +72,7 @@ def fault(tmp_path, monkeypatch):
                     mark("fault-over", json.dumps({"lost": targets if kill and not returns else []}))
                     await asyncio.sleep(10)
                 found = await writes.check()
-            events = read_intact(reporter.journal.path, UnreadableTally())
+            events = list(read_journal(reporter.journal.path))
             assert (calls.counts(), Ledger(events).services) == ({}, {})
             canaries = Ledger(events).canaries("probe")
             acknowledged = [write for canary in canaries for write in canary.writes if write.outcome == "acknowledged"]
