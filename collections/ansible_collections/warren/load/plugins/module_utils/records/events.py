@@ -6,18 +6,24 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Mapping, Sequence
+import itertools
+from collections.abc import Iterable, Mapping, Sequence
 from typing import ClassVar, Optional
 
 from .figures import Real, Whole
 from .record import ABSENT, Record
-from .shapes import fields_of
+from .shapes import Damaged, fields_of
 
 BY_TAG: dict[str, type[Event]] = {}
 CREATING_PHASES = ("create", "hold")  # their options describe the services
 
 Ids = Sequence[str]
 Difference = Sequence[str]  # a field, the value that was returned, and the right one
+
+
+def _check_sizes(size: int, rows: Iterable[Sequence[str]], field: str, noun: str) -> None:
+    if any(len(row) != size for row in rows):
+        raise Damaged(f"has {noun} without {size} fields", field)
 
 
 class Event(Record):
@@ -33,9 +39,8 @@ class Event(Record):
         if tag:
             cls.TAG, BY_TAG[tag] = tag, cls
 
-    def is_sound(self) -> bool:
-        """Return whether the event keeps the rules that its types cannot state."""
-        return True
+    def check(self) -> None:
+        """Raise Damaged if a field breaks a rule that its type cannot state."""
 
 
 class Begins(Event, tag="phase-begins"):
@@ -74,13 +79,16 @@ class LoadBegins(Begins):
 
     options: LoadOptions = dataclasses.field()  # without a default, unlike the field that it overrides
 
-    def is_sound(self) -> bool:
+    def check(self) -> None:
         options, kinds = self.options, self.options.kinds
         weights = [1 if kind.weight is None else kind.weight for kind in kinds]
         numbers = () if options.first is None else (options.first, options.services)
-        are_whole = all(isinstance(number, int) for number in (*weights, *numbers))
-        are_known = all(kind.keys() <= fields_of(JournaledKind).keys() for kind in kinds)
-        return are_whole and are_known and max(weights, default=1) > 0
+        if not all(isinstance(number, int) for number in numbers):
+            raise Damaged("needs whole numbers as first and services", "options")
+        if not all(kind.keys() <= fields_of(JournaledKind).keys() for kind in kinds):
+            raise Damaged("has an unknown field", "options", "kinds")
+        if not all(isinstance(weight, int) for weight in weights) or max(weights, default=1) <= 0:
+            raise Damaged("has an unusable weight", "options", "kinds")
 
 
 class Ended(Event, tag="phase-ended"):
@@ -201,8 +209,8 @@ class Compared(Event, tag="compared"):
     values_: Mapping[str, Sequence[Difference]] = ABSENT
     gone: Ids
 
-    def is_sound(self) -> bool:
-        return all(len(difference) == 3 for differences in self.values_.values() for difference in differences)
+    def check(self) -> None:
+        _check_sizes(3, itertools.chain.from_iterable(self.values_.values()), "values", "a difference")
 
 
 class WrongReply(Event, tag="wrong-reply"):
@@ -215,8 +223,8 @@ class WrongReply(Event, tag="wrong-reply"):
     container: str
     found: bool = ABSENT
 
-    def is_sound(self) -> bool:
-        return all(len(difference) == 3 for difference in self.differences)
+    def check(self) -> None:
+        _check_sizes(3, self.differences, "differences", "an entry")
 
 
 class RolloutBegins(Event, tag="rollout"):
@@ -274,8 +282,8 @@ class StatesChanged(Event, tag="states"):
     at: float
     groups: Sequence[StateGroup]
 
-    def is_sound(self) -> bool:
-        return all(group.state is None or len(group.state) == 4 for group in self.groups)
+    def check(self) -> None:
+        _check_sizes(4, (group.state for group in self.groups if group.state is not None), "groups", "a state")
 
 
 class Polled(Event, tag="polled"):

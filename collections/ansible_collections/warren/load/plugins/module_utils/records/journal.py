@@ -90,31 +90,30 @@ def line_of(event: Event, phase: str, now: float) -> str:
 def read(path: str | os.PathLike[str], damaged: Callable[[str], None] | None = None) -> Iterator[Event]:
     """Yield a journal's intact events in order, and in today's shape. A missing file yields nothing.
 
-    The text of any other line is passed to ``damaged``, and counts as missing evidence. Code that replays the events
-    therefore catches no exceptions, so a bug in it cannot silently drop evidence.
+    Any other line is passed to ``damaged`` with the field that is wrong, and counts as missing evidence. Code that
+    replays the events therefore catches no exceptions, so a bug in it cannot silently drop evidence.
     """
     return intact(migrate(_parse(Path(path), damaged)), damaged)
 
 
 def intact(lines: Iterable[Line], damaged: Callable[[str], None] | None = None) -> Iterator[Event]:
-    """Yield the lines that have the fields of their event, and pass the text of each other one to ``damaged``."""
+    """Yield the lines that have the fields of their event, and tell ``damaged`` what is wrong with each other one."""
     for line in lines:
-        if (event := _event_of(line)) is not None:
-            yield event
-        elif damaged is not None:
-            damaged(json.dumps(line))
+        try:
+            yield _event_of(line)
+        except Damaged as damage:
+            if damaged is not None:
+                damaged(f"{damage} in {json.dumps(line)}")
 
 
-def _event_of(line: Line) -> Event | None:
+def _event_of(line: Line) -> Event:
     tag = line.get("event")
     if not isinstance(tag, str):
-        return None
+        raise Damaged("is not text", "event")
     is_load = tag == Begins.TAG and line.get("phase") in CREATING_PHASES
-    try:
-        event = load(LoadBegins if is_load else BY_TAG.get(tag, Event), line)
-    except Damaged:
-        return None
-    return event if event.is_sound() else None
+    event = load(LoadBegins if is_load else BY_TAG.get(tag, Event), line)
+    event.check()
+    return event
 
 
 def _parse(path: Path, unreadable: Callable[[str], None] | None) -> Iterator[Line]:

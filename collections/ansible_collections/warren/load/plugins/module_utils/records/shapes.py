@@ -35,10 +35,10 @@ class Doc:
 class Damaged(ValueError):
     """Stored data does not have the declared shape."""
 
-    def __init__(self, defect: str) -> None:
+    def __init__(self, defect: str, *path: str | int) -> None:
         super().__init__(defect)
         self.defect = defect
-        self.path: list[str | int] = []
+        self.path = list(path)
 
     def __str__(self) -> str:
         field = "".join(f"[{key}]" if isinstance(key, int) else f".{key}" for key in self.path)
@@ -164,9 +164,7 @@ class Fields(Shape):
         loaded.update(value)
         for key in self._required:
             if key not in value:
-                damage = Damaged("is missing")
-                damage.path.append(key)
-                raise damage
+                raise Damaged("is missing", key)
         for key, stored in value.items():
             if (shape := self.of.get(key)) is not None:
                 child = shape.load_child(key, stored)

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import resource
 import signal
@@ -117,3 +118,19 @@ def test_a_full_disk_is_said_and_ends_nothing(tmp_path):
 def test_a_line_with_a_number_too_large_for_a_float_is_left_out(tmp_path):
     (tmp_path / "journal.jsonl").write_text(f'{{"event": "a", "t": {"9" * 400}}}\n{{"event": "a", "t": 1}}\n')
     assert list(journal.read(tmp_path / "journal.jsonl")) == [{"event": "a", "t": 1}]
+
+
+@pytest.mark.parametrize(
+    ("fields", "damage"),
+    [
+        ({"event": "hit", "node": "w"}, "since is missing"),
+        ({"event": "states", "at": 1, "groups": [{"state": None, "ids": [5]}]}, "groups[0].ids[0] is not text"),
+        ({"event": "states", "at": 1, "groups": [{"state": [], "ids": []}]}, "groups has a state without 4 fields"),
+        ({"event": 5}, "event is not text"),
+    ],
+)
+def test_a_damaged_event_is_reported_with_its_field(tmp_path, fields, damage):
+    (tmp_path / "journal.jsonl").write_text(line := json.dumps({"t": 1, **fields}))
+    reported = []
+    assert list(journal.read(tmp_path / "journal.jsonl", reported.append)) == []
+    assert reported == [f"{damage} in {line}"]
