@@ -8,10 +8,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 
 from ...module_utils.api.timers import SCHEDULER_TICK
-from ...module_utils.records.measurement import read, require
+from ...module_utils.records.measurement import read
 from ...module_utils.records.measurements.services import AwaitResult
 from ...module_utils.records.measurements.tree import Measurements
-from ...module_utils.records.shapes import load
 from ...module_utils.text.units import number, pluralize, truncate_list
 from ..display.blocks import Note, Table
 from ..display.columns import clean
@@ -42,10 +41,10 @@ def _scheduler_section(document: Results) -> Iterator[Entry]:
 
     It corresponds to "Test Scheduler Performance" in Warren's load testing guide.
     """
-    measurements = load(Measurements, document["measurements"])  # boundary
+    measurements = document["measurements"]
     create, waited = measurements.create, measurements.await_
-    scheduler = waited.scheduler
-    if not is_scheduler_test(document["run"].get("phases") or []) or not scheduler:
+    scheduler, ticks = waited.scheduler, waited.scheduler.ticks
+    if not is_scheduler_test(document["run"].get("phases") or []) or ticks is None:
         return
     yield "Scheduler Burst"
     services, concurrency = create.services, create.concurrency
@@ -54,7 +53,6 @@ def _scheduler_section(document: Results) -> Iterator[Entry]:
         duration_text = f", took {number(create_seconds)}s" if create_seconds else ""
         yield fact("Burst", f"{pluralize(services, 'create')}, {concurrency} at a time{duration_text}")
     expected, unscheduled = read(waited.expected), read(waited.unscheduled)
-    ticks = int(require(scheduler.ticks))
     if duration := read(scheduler.duration):
         scheduled = number(expected.value - unscheduled.value) if expected and unscheduled else "?"
         text = f"{scheduled} of {expected} containers after {duration}s"

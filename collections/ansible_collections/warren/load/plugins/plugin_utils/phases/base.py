@@ -142,7 +142,7 @@ class Phase(t.Generic[Result]):
 
     def needs_running(self, step: Step) -> bool:
         """Return whether the step first waits until all containers run."""
-        return False
+        return self.exclusive
 
     def gave_up(self, measurements: Result) -> bool | None:
         """Return whether the step ended with other containers running than it wanted, or None if it wants none."""

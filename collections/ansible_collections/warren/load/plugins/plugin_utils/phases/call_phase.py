@@ -15,8 +15,11 @@ from ...module_utils.api.rollout_rpcs import SCALE
 from ...module_utils.api.timers import cycles_seen
 from ...module_utils.generator.engine.arrivals import RISING, schedule_duration
 from ...module_utils.generator.engine.recording import WRONG_REPLY_PREFIX
-from ...module_utils.records.measurement import value_of
+from ...module_utils.records.events import Begins
+from ...module_utils.records.figures import Real, Whole
 from ...module_utils.records.measurements.calls import LatencyResult, SlowCall
+from ...module_utils.records.record import ABSENT, Record
+from ...module_utils.records.shapes import load
 from ...module_utils.stats.summaries import latency_summary
 from ...module_utils.text import untrusted
 from ...module_utils.text.csv_cells import unescape_formula
@@ -33,6 +36,13 @@ from .step import StepOptions
 # A step is long enough if it lasts this fraction of the required time. The slack allows for rounded call rates.
 MIN_DURATION_FRACTION = 0.98
 SLOWEST_CALLS_LISTED = 10  # how many of the slowest calls the results list
+
+
+class _Pace(Record):
+    """The journaled options that say how a step sent its calls."""
+
+    concurrency: Whole = ABSENT
+    rate: Real = ABSENT
 
 
 class CallPhase(Phase[Result]):
@@ -103,7 +113,7 @@ class CallPhase(Phase[Result]):
         slowest = heapq.nlargest(
             SLOWEST_CALLS_LISTED, zip(call_times, rows, strict=True), key=lambda pair: pair[0][3] - pair[0][1]
         )
-        concurrency = value_of(step.options.get("concurrency"))
+        options = load(_Pace, load(Begins, step.events[0]).options)
         return LatencyResult(
             method="+".join(dict.fromkeys(row["method"] for row in rows)),
             methods=[],
@@ -111,8 +121,8 @@ class CallPhase(Phase[Result]):
             ok=len(answered),
             errors=dict(errors.most_common(20)),
             error_count=errors.total(),
-            rate_planned=None if concurrency else value_of(step.options.get("rate")),
-            concurrency=None if concurrency is None else int(concurrency),
+            rate_planned=None if options.concurrency else options.rate,
+            concurrency=options.concurrency,
             service_time=latency_summary(
                 [1e3 * (done - sent) for _origin, _due, sent, done in answered], errors.total()
             ),

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 
 from ...module_utils.generator.workload import GLOBAL
 from ...module_utils.records.events import Created, CreateOutcome, CreateSent, LoadBegins
-from ...module_utils.records.measurement import read, require
+from ...module_utils.records.measurement import read
 from ...module_utils.records.measurements.services import CreateResult
 from ...module_utils.records.measurements.tree import Measurements
 from ...module_utils.records.record import ABSENT
@@ -37,12 +37,11 @@ MAX_KINDS_SHOWN = 5  # the maximum number of service kinds that the run's plan l
 
 def _failing_section(document: Results) -> Iterator[Entry]:
     """Yield the report's section on the services that are expected to fail."""
-    measurements = load(Measurements, document["measurements"])  # boundary
-    failing = measurements.failing
-    if not failing:
+    failing = document["measurements"].failing
+    if failing.services is None:
         return
     yield "Failing Services"
-    yield fact("Watched", f"{pluralize(int(require(failing.services)), 'service')} for {read(failing.seconds)}s")
+    yield fact("Watched", f"{pluralize(failing.services, 'service')} for {read(failing.seconds)}s")
     if replacements := read(failing.replacements):
         yield main_fact("Replacements", f"{replacements}/min")
     age, rate = read(failing.leak_age), read(failing.leak_rate)

@@ -29,9 +29,6 @@ class Delete(Phase[DeleteResult]):
     yields = (side_effects.KEY,)
     begins = (name, "started")
 
-    def needs_running(self, step: Step) -> bool:
-        return True
-
     def arguments(self, options: StepOptions) -> Arguments:
         return {"seconds": WATCH_SECONDS / timing.speed_up(options)}
 
@@ -39,8 +36,7 @@ class Delete(Phase[DeleteResult]):
         return WATCH_SECONDS + options["cleanup_deadline"] + options["services"]
 
     def apply(self, load: PlannedLoad, step: Step, settings: Settings) -> None:
-        if load.awaited < len(load.batches):
-            raise StepError(f"`{self.name}` needs running containers: add an `await` step before it.")
+        load.require_running(self.name)
         lasting_groups = [group for group in load.groups if not group.temporary]
         if not 0 < len(lasting_groups) < len(load.groups):
             raise StepError(

@@ -12,7 +12,7 @@ from ...module_utils.generator.phases.faults.restart_watch import STALL_TIMEOUT
 from ...module_utils.node.faults.fault_kinds import FATAL, RESTARTING
 from ...module_utils.node.faults.restart import Restart
 from ...module_utils.records.figures import Figure
-from ...module_utils.records.measurement import Measurement, read, require, tail_of
+from ...module_utils.records.measurement import Measurement, read, tail_of
 from ...module_utils.records.measurements.calls import PeriodCalls
 from ...module_utils.records.measurements.faults import FaultStepResult
 from ...module_utils.records.measurements.resources import Resources
@@ -88,11 +88,9 @@ def _latency_entries(episode: Measurements) -> Iterator[Entry]:
 
 def _response_time_text(calls: PeriodCalls, statistic: str) -> str:
     """Format a statistic of some calls' response times. Failed calls count as the slowest."""
-    time, tail_share = (
-        read(calls.response_time.statistics.get(statistic)),
-        {"p50": 0.5, "p99": 0.01}.get(statistic, 0.0),
-    )
-    return f"{time}ms" if time and require(calls.failed) <= tail_share * require(calls.calls) else "no reply"
+    time = read(calls.response_time.statistics.get(statistic))
+    tolerated = {"p50": 0.5, "p99": 0.01}.get(statistic, 0.0) * (calls.calls or 0)
+    return f"{time}ms" if time and calls.failed is not None and calls.failed <= tolerated else "no reply"
 
 
 def _failover_entries(measured: Measurements) -> Iterator[Entry]:

@@ -9,7 +9,7 @@ import dataclasses
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from ...module_utils.records.measurement import tree_at
+from ...module_utils.records.events import Event
 from ...module_utils.records.measurements import tree
 from ...module_utils.records.measurements.profiles import ProfileReport
 from ...module_utils.records.measurements.resources import Cost, HollowStats, Resources
@@ -19,7 +19,6 @@ from ...module_utils.records.sampling import Removal, SamplerResult
 from ...module_utils.records.step import StepRecord
 from ..measure.bed_failures import LostHost
 from ..measure.clocks import Clocks
-from ..results.model import Measurements
 from .step import StepOutline
 
 
@@ -87,10 +86,5 @@ class InterruptedStep:
     """A step that was running when its run was killed."""
 
     key: str
-    events: Sequence[Measurements]  # the journal's events since the step began
+    events: Sequence[Event]  # the journal's events since the step began
     samples: Path  # the folder with the run's samples
-
-    @property
-    def options(self) -> Measurements:
-        """The options with which the step's module was called."""
-        return tree_at(self.events[0], "options")

@@ -8,12 +8,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...module_utils.records.figures import Figure
-from ...module_utils.records.measurement import read, require
-from ...module_utils.records.measurements.profiles import ProfileReport
+from ...module_utils.records.measurement import read
 from ...module_utils.records.measurements.tree import Measurements
 from ...module_utils.records.record import ABSENT
 from ...module_utils.records.sampling import FootprintResult
-from ...module_utils.records.shapes import load
+from ...module_utils.text.units import pluralize
 from ..display.blocks import Fact
 from ..display.columns import clean, pad
 from ..measure.entries import Entry, fact
@@ -43,12 +42,11 @@ _HELD_NAMES = {
 
 def _section(document: Results) -> Iterator[Entry]:
     """Yield the report's section on leaks: for each resource, the amount leaked per deleted service and in total."""
-    measurements = Measurements(**document["measurements"])  # type: ignore[arg-type]
+    measurements = document["measurements"]
     leaked = measurements.leaks
-    if not leaked:
+    if leaked.rounds is None:
         return
-    rounds = f"{leaked.rounds} rounds" if require(leaked.rounds) > 1 else "1 round"
-    yield f"Left by Each of {leaked.churned} Deleted Services, in {rounds}"
+    yield f"Left by Each of {leaked.churned} Deleted Services, in {pluralize(leaked.rounds, 'round')}"
     services, records = read(leaked.service_records), read(leaked.container_records)
     still_running = leaked.still_running
     yield fact("Services", f"{services}" if services else "not measured")
@@ -110,5 +108,5 @@ class FootprintPhase(Phase[FootprintResult]):
         footprints = [result.hosts for result in self.results_in(run) if "hosts" in result]
         # A side-by-side round times its deletes, but does not count what they leak.
         settle_rounds = [result for result in Settle().results_in(run) if result.deleted is not None]
-        stacks = load(ProfileReport, run.seen.profiles).goroutine_stacks
+        stacks = run.seen.profiles.goroutine_stacks
         return Measurements(leaks=leaks(settle_rounds, footprints, stacks) or ABSENT)

@@ -10,8 +10,6 @@ from collections.abc import Iterator
 from ...module_utils.api.known_defects import RECORDS
 from ...module_utils.records.measurement import read
 from ...module_utils.records.measurements.services import HoldResult
-from ...module_utils.records.measurements.tree import Measurements
-from ...module_utils.records.shapes import load
 from ...module_utils.text.units import pluralize
 from ..measure.entries import Entry, fact, main_fact, percentiles
 from ..measure.measures import Measure
@@ -37,7 +35,7 @@ def too_short_note(remedy: str, *, expected: bool = False) -> tuple[str, str]:
 
 def _section(document: Results) -> Iterator[Entry]:
     """Yield the report's Soak section: how long the load was held, the services replaced, and resource growth."""
-    measurements = load(Measurements, document["measurements"])  # boundary
+    measurements = document["measurements"]
     hold, resources = measurements.hold, measurements.resources
     if not hold:
         return

@@ -50,9 +50,6 @@ class KillContainers(Phase[KillContainersResult]):
     sections = {"kills": _section}
     comparable = (Measure("replace-time", "Time to replace", "s", paths=("kill_containers.time",), row=150),)
 
-    def needs_running(self, step: Step) -> bool:
-        return True
-
     def gave_up(self, measurements: KillContainersResult) -> bool:
         return bool(measurements.unreplaced)
 
@@ -63,8 +60,7 @@ class KillContainers(Phase[KillContainersResult]):
         return options["await_deadline"]
 
     def apply(self, load: PlannedLoad, step: Step, settings: Settings) -> None:
-        if load.awaited < len(load.batches):
-            raise StepError(f"`{self.name}` needs running containers: add an `await` step before it.")
+        load.require_running(self.name)
         if settings.get("endpoint") and not settings["hollow_workers"]:
             raise StepError(
                 f"`{self.name}` acts on the workers' hosts, which are only read with warren_load_endpoint: list the "

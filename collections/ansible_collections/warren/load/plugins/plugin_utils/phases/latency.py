@@ -10,8 +10,8 @@ from collections.abc import Iterable, Iterator
 
 from ...module_utils.generator.engine.arrivals import RISING
 from ...module_utils.generator.side_by_side.spec import PAIRED
-from ...module_utils.records.figures import Spread
-from ...module_utils.records.measurement import read, tail_of, value_of
+from ...module_utils.records.figures import Figure, Spread
+from ...module_utils.records.measurement import read, tail_of
 from ...module_utils.records.measurements.calls import GeneratorCalls, LatencyResult
 from ...module_utils.text.units import quantity
 from ..display.blocks import Table
@@ -64,7 +64,7 @@ def _generators_section(document: Results) -> Iterator[Entry]:
 
 
 def _generator_cells(row: GeneratorCalls, tail: str) -> tuple[str, ...]:
-    times = (value_of(row.response_time.statistics.get(tail)), row.audit.send_lag_p99_ms)
+    times = (row.response_time.statistics.get(tail, Figure()).value, row.audit.send_lag_p99_ms)
     clock = "–"
     if (offset := read(row.clock_offset)) and offset.low is not None and offset.high is not None:
         clock = f"{1e3 * offset.value:+.1f} ± {500 * (offset.high - offset.low):.1f} ms"

@@ -57,6 +57,10 @@ class PlannedLoad:
     def containers(self) -> int:
         return sum(group.services * group.replicas for group in self.groups)
 
+    def require_running(self, phase: str) -> None:
+        if self.awaited < len(self.batches):
+            raise StepError(f"`{phase}` needs running containers: add an `await` step before it.")
+
     def add(self, settings: Settings) -> None:
         """Add a batch of services."""
         self.batches.append(ServiceBatch(self.next_number, settings))

@@ -9,7 +9,7 @@ import abc
 import typing as t
 from collections.abc import Iterator
 
-from ...module_utils.records.measurement import Measurement, read, require
+from ...module_utils.records.measurement import Measurement, read
 from ...module_utils.records.measurements.rollouts import RolloutResult
 from ...module_utils.records.measurements.tree import Measurements
 from ..measure.calls import side_effects
@@ -60,9 +60,6 @@ class RolloutPhase(Phase[RolloutResult], abc.ABC):
     yields = (side_effects.KEY,)
     sections = {"rollouts": _section}
 
-    def needs_running(self, step: Step) -> bool:
-        return True
-
     def gave_up(self, measurements: RolloutResult) -> bool:
         return measurements.running != measurements.desired
 
@@ -74,8 +71,7 @@ class RolloutPhase(Phase[RolloutResult], abc.ABC):
         """
 
     def apply(self, load: PlannedLoad, step: Step, settings: Settings) -> None:
-        if load.awaited < len(load.batches):
-            raise StepError(f"`{self.name}` needs running containers: add an `await` step before it.")
+        load.require_running(self.name)
         if all(group.bystander for group in load.groups):
             raise StepError("every service is a bystander: add a kind without `bystander` to the services file.")
         containers_before, load.changed_by = load.containers, self.name
@@ -102,8 +98,8 @@ class RolloutPhase(Phase[RolloutResult], abc.ABC):
         return ((read(rollout.started), key) for key, rollout in rollouts.rollouts(measurements).items())
 
     def steady_since(self, measurements: RolloutResult) -> float | None:
-        converged = measurements.unconverged == 0
-        return require(measurements.started) + require(measurements.duration) if converged else None
+        started, duration = measurements.started, measurements.duration
+        return None if measurements.unconverged != 0 or started is None or duration is None else started + duration
 
 
 def max_stop_seconds(options: StepOptions) -> float:

@@ -13,7 +13,6 @@ from ...module_utils.generator.phases import unstartable
 from ...module_utils.records.measurement import read
 from ...module_utils.records.measurements.containers import UnstartableResult
 from ...module_utils.records.measurements.tree import Measurements
-from ...module_utils.records.shapes import load
 from ...module_utils.text.units import pluralize
 from ..measure.containers.start_reports import start_report_metrics
 from ..measure.entries import Entry, main_fact
@@ -26,8 +25,7 @@ from .step import Step, StepOptions
 
 
 def _section(document: Results) -> Iterator[Entry]:
-    measurements = load(Measurements, document["measurements"])  # boundary
-    step = measurements.unstartable
+    step = document["measurements"].unstartable
     if (overdue := step.overdue) is None:
         return
     reported = step.reported or 0

@@ -37,6 +37,7 @@ from ..polling.observing import (
     down_nodes,
     is_running,
     nanoseconds,
+    no_services,
     ready_workers,
 )
 from ..polling.record_watch import Changes, watched_records
@@ -103,14 +104,6 @@ class Options:
         check_probes(self.probes, self.probe_image)
         if self.expected is not None:
             check_positive(expected=self.expected)
-
-    @property
-    def hollow_workers(self) -> str | None:
-        return self._hollow_workers
-
-    @property
-    def pulls_images(self) -> bool:
-        return self._pulls_images
 
     def owns(self, name: str) -> bool:
         """Return whether the phase waits for the service with this name."""
@@ -376,7 +369,7 @@ class _Wait:
         self._pace = ProgressMonitor(self.expected, reporter)
         self._workers = _WorkerMonitor(self._observer, reporter, self._changes)
         self.unplaced = Unplaced()
-        self.reports = HollowReports(options.hollow_workers)
+        self.reports = HollowReports(options._hollow_workers)
         self.strays = StrayRecords(cluster, reporter)
         self.settled = False
         self.longest_interval = options.interval
@@ -466,7 +459,7 @@ class _Wait:
         if self.reports.ignored:
             self._reporter.event(self.reports.ignored)
             return "the hollow workers' reports had no effect"
-        pulling = tracker.pulling_count if self._options.pulls_images else 0
+        pulling = tracker.pulling_count if self._options._pulls_images else 0
         return self._pace.reason_to_give_up(tracker.running, tracker.placed, pulling)
 
     def _report_progress(self, *, now: bool) -> None:
@@ -512,9 +505,7 @@ async def _read_initial_state(
     awaited.drop(lost_writes.lost_creates(events).values(), Ledger(events).deleted())
     awaited.add_listed(services, rollout_sizes)
     if not (awaited.sizes or options.expected or awaited.lost):
-        raise ValueError(
-            f"run_id: run {options.run_id} has no services on the cluster; create them first, under the same run id"
-        )
+        raise no_services(options.run_id)
     nodes = await retries(observer.nodes) if awaited.any_global else []
     capped = any(isinstance(event, Capped) and event.first >= options.first for event in events)
     return _InitialState(awaited, nodes, from_journal(events, options.owns), capped)
@@ -525,8 +516,7 @@ def _measurements(
 ) -> AwaitResult:
     """Return the measurements of a wait that has ended. ``capped`` says that the creates ran at their rate limit."""
     tracker, ignored = wait.tracker, wait.reports.ignored
-    rows = _timeline_rows(wait.demands, wait.stamps, tracker)
-    scheduler = _scheduler_summary(wait.demands, wait.stamps, tracker)
+    rows, scheduler = _timelines(wait.demands, wait.stamps, tracker)
     create_seconds = (max(wait.stamps.values(), default=0) - min(wait.stamps.values(), default=0)) / 1e9
     # Mark the scheduling rate as capped if the create rate limit accounts for half or more of the scheduling time.
     if capped and create_seconds >= (scheduler.duration.value or 0.0) / 2:
@@ -608,46 +598,31 @@ def _add_clock_caveats(measured: AwaitResult, impossible: int) -> None:
     measured.scheduler.rate.unjudged = caveat  # one bad timestamp can skew the rate
 
 
-def _timeline_rows(
+def _timelines(
     demands: dict[Slot, _Demand], stamps: dict[Slot, int], tracker: _ContainerTracker
-) -> list[TimelineRow]:
-    """Return a timeline of the cumulative numbers of created, placed and running containers since the first create.
+) -> tuple[list[TimelineRow], Scheduler]:
+    """Return the timeline of the containers since the first create, and the scheduler's ticks without replacements.
 
     Creation and placement times come from the leader's timestamps. Start times come from this host's polls.
     """
-    if not stamps:
-        return []
-    first_stamp = min(stamps.values())
-    first_sent = min((demand.sent for demand in demands.values() if demand.sent is not None), default=first_stamp / 1e9)
-    created = [((stamp - first_stamp) / 1e9, demands[slot].replicas) for slot, stamp in stamps.items()]
-    records = tracker.records.values()
-    assigned = [(nanoseconds(record.created_at) - first_stamp) / 1e9 for record in records if record.node_id]
-    return container_timeline(
-        created, assigned, [running_at - first_sent for running_at in tracker.running_at.values()]
-    )
-
-
-def _scheduler_summary(demands: dict[Slot, _Demand], stamps: dict[Slot, int], tracker: _ContainerTracker) -> Scheduler:
-    """Summarize the scheduler's ticks from the leader's timestamps, ignoring replacement containers."""
     first_stamp = min(stamps.values(), default=0)
     first_sent = min((demand.sent for demand in demands.values() if demand.sent is not None), default=first_stamp / 1e9)
+    running = [running_at - first_sent for running_at in tracker.running_at.values()]
+    created = [((stamp - first_stamp) / 1e9, demands[slot].replicas) for slot, stamp in stamps.items()]
+    assigned = {
+        record.id: (nanoseconds(record.created_at) - first_stamp) / 1e9
+        for record in tracker.records.values()
+        if record.node_id
+    }
     placed = [
-        ((nanoseconds(record.created_at) - first_stamp) / 1e9, record.service_id, record.node_id)
+        (assigned[record.id], record.service_id, record.node_id)
         for slot, records in _by_slot(tracker).items()
         if slot in stamps
         for record in records[: demands[slot].replicas]
         if record.node_id
     ]
-    ticks = scheduler_ticks(placed, [running_at - first_sent for running_at in tracker.running_at.values()])
-    duration = max((placed_at for placed_at, _service, _node in placed), default=None)
-    return Scheduler(
-        ticks=ticks["count"],
-        largest=ticks["largest"],
-        placing=number(ticks["placing"], "s", len(placed)),
-        rows=ticks["rows"],
-        duration=number(duration, "s", len(placed)),
-        rate=number(60 * len(placed) / duration if duration else None, "1/min", len(placed)),
-    )
+    rows = container_timeline(created, list(assigned.values()), running) if stamps else []
+    return rows, scheduler_ticks(placed, running)
 
 
 def _by_slot(tracker: _ContainerTracker) -> dict[Slot, list[ContainerRecord]]:

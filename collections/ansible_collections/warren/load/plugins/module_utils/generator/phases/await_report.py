@@ -14,7 +14,8 @@ import statistics
 import typing as t
 from collections import Counter
 
-from ...records.measurements.services import SchedulerTick, TimelineRow
+from ...records.measurements.services import Scheduler, SchedulerTick, TimelineRow
+from ...stats import summaries
 from ...text.failure_reasons import generalise
 from ...text.units import number, pluralize
 from ..checks.placement import MAX_NODES
@@ -33,19 +34,6 @@ LATE_HEARTBEAT_SECONDS = 10.0  # report a node's heartbeat as late after this ma
 SCHEDULER_BUSY_SECONDS = 5.0
 MAX_ROWS = 200  # maximum number of timeline rows; in a longer wait, each row covers more time
 PAUSE = 1.0  # a gap of more than this many seconds between placements starts a new scheduler tick
-
-
-class SchedulerTicks(t.TypedDict):
-    """A summary of the scheduler's ticks (periodic passes), with a row for each tick.
-
-    ``largest`` is the highest number of containers placed in one tick. ``placing`` is the mean time in seconds from the
-    start of a tick to a container's placement.
-    """
-
-    count: int
-    largest: int
-    placing: float | None
-    rows: list[SchedulerTick]
 
 
 def seconds_per_row(seconds: float) -> float:
@@ -81,7 +69,7 @@ def container_timeline(
     return rows
 
 
-def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[float]) -> SchedulerTicks:
+def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[float]) -> Scheduler:
     """Group container placements into scheduler ticks (periodic passes), and summarize the ticks.
 
     ``placed`` has a (time, service id, node) for each container. ``running`` has the time at which each container was
@@ -90,7 +78,7 @@ def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[
 
     Only the first MAX_ROWS ticks get a row. In a row, ``t`` is the tick's start in seconds since the first create,
     ``nodes`` has the number of containers placed on each node, and ``running`` is the number running when the tick
-    ended.
+    ended. ``placing`` is the mean time from the start of a tick to a container's placement.
     """
     groups: list[list[tuple[float, str, str]]] = []
     for assignment in sorted(placed, key=lambda assignment: assignment[0]):
@@ -110,12 +98,15 @@ def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[
         for group in groups[:MAX_ROWS]
     ]
     waits = [assignment[0] - group[0][0] for group in groups for assignment in group]
-    return {
-        "count": len(groups),
-        "largest": max((len(group) for group in groups), default=0),
-        "placing": statistics.fmean(waits) if waits else None,
-        "rows": rows,
-    }
+    duration = groups[-1][-1][0] if groups else None
+    return Scheduler(
+        ticks=len(groups),
+        largest=max((len(group) for group in groups), default=0),
+        placing=summaries.number(statistics.fmean(waits) if waits else None, "s", len(waits)),
+        rows=rows,
+        duration=summaries.number(duration, "s", len(waits)),
+        rate=summaries.number(60 * len(waits) / duration if duration else None, "1/min", len(waits)),
+    )
 
 
 def add_tick_intervals(spread: Spread, count: int, period: float | None = None) -> Spread:

@@ -79,10 +79,6 @@ class Options:
         return not (self.all_runs or self.runs)
 
     @property
-    def stop_timeout(self) -> float:
-        return self._stop_timeout
-
-    @property
     def read_back(self) -> int:
         return self._read_back if self.one_run and not self.check_mode else 0
 
@@ -145,8 +141,8 @@ async def _inspect(
         await withdrawal.note(cluster, reporter)
         await checks.before_deletes(cleanup.services.values(), cleanup.containers_left.values(), cleanup.foreign)
         await checks.compare_managers(options.run_id)
-        if options.stop_timeout:
-            retired = await checks.wait_for_stops(cleanup.services.values(), options.stop_timeout, options.run_id)
+        if options._stop_timeout:
+            retired = await checks.wait_for_stops(cleanup.services.values(), options._stop_timeout, options.run_id)
             reporter.returned["_retired"] = retired
             reporter.returned["_unreported"] = await checks.unreported_stops(retired) if retired else None
     if options.tell_containers:

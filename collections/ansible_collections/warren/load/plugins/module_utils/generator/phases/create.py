@@ -27,7 +27,7 @@ from ..engine.live_figures import LiveMetrics
 from ..engine.recording import CUT_OFF, Recording
 from ..engine.samples import SampleTable, lines
 from ..engine.status import with_brief
-from ..polling.observing import Observer, check_positive, check_run_id, most_frequent, ready_workers
+from ..polling.observing import Observer, check_positive, check_run_id, in_background, most_frequent, ready_workers
 from ..polling.retries import Retries
 from ..timing.slow_calls import SlowCalls
 from ..timing.timed_reads import TimedReads
@@ -208,7 +208,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> CreateR
     creator = _Creator(cluster, options, reporter, service_mix, len(ready_workers(nodes)))
     reads = TimedReads(cluster, reporter, adding=options.services)
     poller = Poller(cluster, options.run_id, reporter)
-    async with reads, poller:
+    async with reads, in_background(poller.poll_forever()):
         with reporter.table(COLUMNS) as table, Audit() as audit:
             async with reads.during():
                 recording = await creator.create_all(table)

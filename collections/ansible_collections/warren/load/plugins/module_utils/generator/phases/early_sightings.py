@@ -64,7 +64,7 @@ def from_journal(events: Iterable[Event], owns: Callable[[str], bool]) -> PollRe
 
 
 class Poller:
-    """An async context manager that polls a run's containers in the background.
+    """Polls a run's containers while poll_forever() runs in the background.
 
     The first poll is delayed, so that it does not disturb a short create phase.
     """
@@ -75,16 +75,6 @@ class Poller:
         self._observer = Observer(cluster)
         self._journaled_ids = set(from_journal(journal.read(reporter.journal.path), lambda _name: True).running_at)
         self._running = Counter[str]()  # number of running containers, by service name
-        self._task: asyncio.Task[None] | None = None
-
-    async def __aenter__(self) -> Poller:
-        self._task = asyncio.create_task(self._poll_forever())
-        return self
-
-    async def __aexit__(self, *_exc: object) -> None:
-        if self._task is not None:
-            self._task.cancel()
-            await asyncio.wait([self._task])
 
     @property
     def polls(self) -> int:
@@ -106,7 +96,7 @@ class Poller:
             reporter.progress(running, total, "containers", f"{running} of {total} containers running")
             await reporter.pause(INTERVAL / 10)
 
-    async def _poll_forever(self) -> None:
+    async def poll_forever(self) -> None:
         pause, record_count = INTERVAL, 0
         while True:
             await asyncio.sleep(pause)

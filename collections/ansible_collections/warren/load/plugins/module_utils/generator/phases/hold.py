@@ -26,7 +26,7 @@ from ...records.run_names import index_of, run_id_of
 from ...stats.summaries import number, summary
 from ..checks.placement import Sizes, size_of
 from ..engine.fault_marks import read_episodes
-from ..polling.observing import Observer, check_positive, check_run_id, is_running, ready_workers
+from ..polling.observing import Observer, check_positive, check_run_id, is_running, no_services, ready_workers
 from ..polling.record_watch import Changes, watched_records
 from ..polling.retries import Retries
 from ..removal.leftovers import MARKED, REMOVED, UNDECIDED, UNTOUCHED, count_fates, removal_time
@@ -158,10 +158,7 @@ class _Hold:
             if run_id_of(service.name) == self._options.run_id
         ]
         if not run_services:
-            raise ValueError(
-                f"run_id: run {self._options.run_id} has no services on the cluster; create them first, under the "
-                "same run id"
-            )
+            raise no_services(self._options.run_id)
         for service in sorted(run_services, key=lambda service: index_of(service.name)):
             self.live[service.name] = size_of(service)
         await self._retries(self._poll_nodes)

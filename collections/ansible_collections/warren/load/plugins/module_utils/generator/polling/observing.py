@@ -58,6 +58,10 @@ def check_run_id(run_id: str) -> None:
         raise ValueError(f"run_id: {run_id!r} is not a run id such as 20261123-120102-4f1a")
 
 
+def no_services(run_id: str) -> ValueError:
+    return ValueError(f"run_id: run {run_id} has no services on the cluster; create them first, under the same run id")
+
+
 def check_positive(**numbers: float) -> None:
     """Raise ValueError that names the first option that is not greater than 0."""
     for name, value in numbers.items():

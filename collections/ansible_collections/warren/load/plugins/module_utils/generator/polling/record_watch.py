@@ -258,14 +258,12 @@ async def watch_records(cluster: Cluster, run_id: str, reporter: Reporter) -> As
                 await keep(time.time(), reply)
             await asyncio.sleep(max(HEARTBEAT, POLL_INTERVAL_FACTOR * observer.last_time))
 
-    polling = asyncio.create_task(poll())
     began = time.monotonic()
     try:
-        yield
+        async with in_background(poll()):
+            yield
     finally:
         lasted = time.monotonic() - began
-        polling.cancel()
-        await asyncio.gather(polling, return_exceptions=True)
         for polled_at, reply in replies:
             changes.take(watched_records(decode_reply("ListContainers", reply).containers, run_id), polled_at)
         reporter.audit["records"] = {

@@ -36,7 +36,7 @@ from ...records.events import CreateOutcome, Deleted, DeleteSent, Event, Reports
 from ...records.run_names import run_id_of_canary, run_id_of_claim, run_id_of_probe, run_id_of_unstartable
 from ...text.units import pluralize
 from ..checks import lost_writes
-from ..polling.observing import Observer
+from ..polling.observing import Observer, in_background
 from ..polling.retries import Retries
 from .leftovers import Leftovers
 from .timed_deletes import TimedDeletes
@@ -112,12 +112,11 @@ async def suppress_container_reports(pid_file: str | None) -> AsyncIterator[None
             supervision.send_signal(pid_file, "USR1")
             await asyncio.sleep(SIGNAL_INTERVAL)
 
-    signalling_task = asyncio.create_task(keep_signalling())
-    await asyncio.sleep(0)  # let the task signal the workers before the first write
     try:
-        yield
+        async with in_background(keep_signalling()):
+            await asyncio.sleep(0)  # let the task signal the workers before the first write
+            yield
     finally:
-        signalling_task.cancel()
         supervision.send_signal(pid_file, "USR2")
 
 
@@ -168,7 +167,6 @@ class Cleanup:
         self.containers_left: dict[str, ContainerRecord] = {}
         self.foreign = Counter[str]()  # the other containers that should run, by node
         self.claim_records = 0  # container records of the reservation placeholder services; should stay 0
-        self.orphans = 0
         self.failed_once: set[str] = set()  # records that were reported as failed
         self.forced: set[str] = set()  # records that had to be reported as failed again
         self.stuck: set[str] = set()  # see find_stuck()
@@ -380,10 +378,9 @@ class Cleanup:
     async def _send_delete(self, method: str, request: HasId) -> bool:
         """Delete a service and record the outcome. Return whether the call succeeded."""
         sent_at = time.monotonic()
-        deadline = self._write_deadline()
         try:
             with contextlib.suppress(NotFound), self.deletes.time_delete(request.id):
-                await self._cluster.write(method, request, deadline)
+                await self._cluster.write(method, request, self._write_deadline())
         except WarrenError as error:
             self.failed(error)
             self._delete_failed(request.id, error, sent_at)
@@ -401,10 +398,9 @@ class Cleanup:
         if request.actual_state == "failed":
             reported = self.forced if request.container_id in self.failed_once else self.failed_once
             reported.add(request.container_id)
-        deadline = self._write_deadline()
         try:
             with contextlib.suppress(NotFound):
-                await self._cluster.write(method, request, deadline)
+                await self._cluster.write(method, request, self._write_deadline())
         except WarrenError as error:
             self.failed(error)
             return False

@@ -138,7 +138,7 @@ def _await(side: Side, load: EqualLoad) -> AwaitResult:
         running=running,
         settled=running >= load.expected,
         placement=dict(Counter(record.node_id for record in records)),
-        scheduler=Scheduler(placing=number(scheduler_ticks(placements, [])["placing"], "s", len(placements))),
+        scheduler=Scheduler(placing=scheduler_ticks(placements, []).placing),
     )
 
 

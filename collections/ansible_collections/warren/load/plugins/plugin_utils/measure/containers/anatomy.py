@@ -16,7 +16,6 @@ import typing as t
 
 from ....module_utils.api.timers import HEARTBEAT, WORKER_POLL
 from ....module_utils.records.measurements.tree import Measurements
-from ....module_utils.records.shapes import load
 from ...results.model import AnatomyRow, Environment, RunInfo
 from ..clocks import Clocks
 from ..rounds import in_rounds
@@ -44,7 +43,6 @@ def anatomy(measurements: Measurements, run: RunInfo, environment: Environment) 
     Warren timer that the stage waits for, if any. The scheduler's period is measured. The workers' periods are known
     only for hollow workers.
     """
-    measurements = load(Measurements, measurements)  # boundary
     waited = measurements.await_
     commit, scheduling = measurements.create.service_time.mean.value, waited.scheduling_latency.mean.value
     if commit is None or scheduling is None or in_rounds(measurements):

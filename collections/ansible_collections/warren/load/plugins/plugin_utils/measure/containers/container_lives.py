@@ -23,12 +23,10 @@ from statistics import median
 
 from ....module_utils.records.container_ids import ServiceRow
 from ....module_utils.records.figures import Figure, Spread
-from ....module_utils.records.measurement import require
 from ....module_utils.records.measurements.containers import ContainerdOutage, Containers, Deaths
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.run_containers import RunContainers
 from ....module_utils.records.sampling import Removal, SamplerResult, Watch
-from ....module_utils.records.shapes import load
 from ....module_utils.records.unreadable import Unreadable
 from ....module_utils.stats.summaries import summary
 from ....module_utils.text.units import number, truncate_list
@@ -98,7 +96,7 @@ def container_metrics(
     samplers: t.Iterable[SamplerResult],
     run: RunContainers,
     measurements: Measurements,
-    removed: t.Iterable[Removal],
+    removed: t.Sequence[Removal],
     hollow: bool,
     uncertainties: t.Mapping[str, float],
     generator: str,
@@ -120,10 +118,6 @@ def container_metrics(
         workers: The hosts that should have been monitored.
         mixed: Whether there are real workers besides the hollow ones.
     """
-    samplers = [load(SamplerResult, result) for result in samplers]  # boundary
-    run = load(RunContainers, run)  # boundary
-    measurements = load(Measurements, measurements)  # boundary
-    removed = [load(Removal, result) for result in removed]  # boundary
     watches = {result.item.host: result.containerd for result in samplers if result.containerd}
     if not run or (hollow and not mixed and not watches):
         return Containers()
@@ -140,7 +134,6 @@ def container_metrics(
     completed_lives, unseen_ids = _complete_lives(lives, coverage.partial_hosts, records)
     slack = 2 * max(uncertainties.values(), default=0.0)
     running = None if hollow else _min_running(completed_lives, records.uptimes, records.run, measurements, slack)
-    removed = list(removed)
     cleanups = [result for result in removed if not result.skipped]
     outages = _containerd_outages(watches, cleanups)
     had_image = {life.host: watches[life.host].image_at_hand for life in lives}
@@ -269,13 +262,12 @@ def _complete_lives(lives: list[Life], partial_hosts: set[str], records: _Record
 
 def _total_left(cleanups: list[Removal], count_of: t.Callable[[Removal], int | None]) -> int | None:
     """Return the sum of a leftover count. It is unknown if any host did not report its leftovers."""
-    if not cleanups or any(result.left is None for result in cleanups):
-        return None
-    return sum(int(require(count_of(result))) for result in cleanups)
+    counts = [count_of(result) for result in cleanups if result.left is not None]
+    return sum(filter(None, counts)) if cleanups and len(counts) == len(cleanups) and None not in counts else None
 
 
 def _cleanup_gaps(
-    workers: set[str], removed: list[Removal], cleanups: list[Removal]
+    workers: set[str], removed: t.Sequence[Removal], cleanups: list[Removal]
 ) -> tuple[list[str], list[Unreadable]]:
     """Return the gaps in the search for leftovers, and the records that it could not read."""
     unchecked_hosts = workers - {result.item.host for result in removed}
@@ -368,9 +360,10 @@ def _expected_uptimes(run: RunContainers, measurements: Measurements) -> dict[in
     The period lasts from the end of the await step until the service is deleted.
     """
     await_end = measurements.await_.last_running or 0.0
+    last_poll = math.inf if run.time is None else math.nextafter(run.time, math.inf)  # include that poll
     uptimes = {}
     for index, row in enumerate(run.services):
-        until = min(math.nextafter(require(run.time), math.inf), row["deleted"] or math.inf)  # include the last poll
+        until = min(last_poll, row["deleted"] or math.inf)
         peak_running = max((count for at, count in row["running"] if at <= until), default=0)
         if replicas_due := min(peak_running, row["replicas"] or peak_running):
             since = next(at for at, count in row["running"] if count >= replicas_due)
@@ -441,10 +434,9 @@ def _min_running(
             steps[life.service].append((start, 1))
             steps[life.service].append((math.inf if life.end is None else life.end, -1))
         missing = max(missing, _max_missing({index: steps[index] + excused_steps[index] for index in uptimes}, uptimes))
-    if not waited:
+    if (running := waited.running) is None:
         return int(expected - missing)
     came_up = min(expected, sum(uptime.wanted for uptime in uptimes.values()))
-    running = int(require(waited.running))
     if skipped := measurements.cleanup.invariants.containers_skipped:
         running = min(running, expected - skipped)
     return max(0, min(running, came_up - missing)) if missing else running

@@ -16,7 +16,6 @@ from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.record import ABSENT
 from ....module_utils.records.run_containers import RunContainers
 from ....module_utils.records.sampling import SamplerResult, WorkerLog
-from ....module_utils.records.shapes import load
 
 MAX_ROWS = 3
 _TIMEOUT = re.compile(r"deadline ?exceeded|time(?:d )?out|context canceled", re.IGNORECASE)
@@ -29,9 +28,6 @@ def failed_start_metrics(
 
     ``logs`` says where to look if no reason is known.
     """
-    samplers = [load(SamplerResult, result) for result in samplers]  # boundary
-    run = load(RunContainers, run)  # boundary
-    measurements = load(Measurements, measurements)  # boundary
     logs = [log for sampler in samplers for log in sampler._worker_logs]
     waited, containers = measurements.await_, measurements.containers
     # A container that exits between two polls looks as if it had never started.
@@ -86,13 +82,11 @@ def _count_ran_anyway(samplers: Sequence[SamplerResult], run: RunContainers) -> 
 
 def leading_objective(measurements: Measurements) -> str:
     """Return the id of the objective that comes before the others on containers, or "" for the usual order."""
-    measurements = load(Measurements, measurements)  # boundary
     return "containers-running" if measurements.failed_starts.is_cause else ""
 
 
 def failed_outright(measurements: Measurements) -> bool:
     """Return whether containers are missing because their starts failed, with no sign that they only lacked time."""
-    measurements = load(Measurements, measurements)  # boundary
     failures = measurements.failed_starts
     return failures.is_cause and not any(_TIMEOUT.search(reason.text) for reason in failures.reasons[:1])
 

@@ -19,7 +19,6 @@ def merge_stats(fleets: Sequence[HollowStats]) -> HollowStats:
 
     Counters are summed. All other values come from the process that missed the most heartbeat deadlines.
     """
-    fleets = [load(HollowStats, stats) for stats in fleets]  # boundary
     if not fleets:
         return HollowStats()
     worst = max(fleets, key=lambda stats: stats.missed_deadlines or 0)

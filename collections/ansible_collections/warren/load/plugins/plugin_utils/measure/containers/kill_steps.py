@@ -17,7 +17,6 @@ from ....module_utils.records.shapes import load
 
 def kills(measurements: Measurements) -> dict[str, KillContainersResult]:
     """Return the measurements of each `kill_containers` step, by its key."""
-    measurements = load(Measurements, measurements)  # boundary
     last = measurements.kill_containers
     return _separate_steps(measurements) or ({PHASE: last} if last.killed is not None else {})
 
@@ -32,8 +31,6 @@ def with_exit_codes(measurements: Measurements, samplers: Sequence[SamplerResult
 
     Also count the ends that Warren listed with the wrong state.
     """
-    measurements = load(Measurements, measurements)  # boundary
-    samplers = [load(SamplerResult, result) for result in samplers]  # boundary
     if not kills(measurements):
         return measurements
     codes: dict[str | None, int | None] = {name: 0 for result in samplers for name in result._exits}  # hollow

@@ -9,7 +9,6 @@ import math
 from collections.abc import Iterator, Sequence
 
 from ....module_utils.records.sampling import Removal, SamplerResult, Watch
-from ....module_utils.records.shapes import load
 
 
 def without_own_kills(samplers: Sequence[SamplerResult], removals: Sequence[Removal]) -> Iterator[SamplerResult]:
@@ -17,8 +16,6 @@ def without_own_kills(samplers: Sequence[SamplerResult], removals: Sequence[Remo
 
     A sampler keeps recording during the removal, because that first waits for Warren to stop the containers.
     """
-    samplers = [load(SamplerResult, result) for result in samplers]  # boundary
-    removals = [load(Removal, result) for result in removals]  # boundary
     running_at = {name: at for result in removals for name, at in result._running_at.items()}
     for result in samplers:
         if not result.containerd:

@@ -15,7 +15,6 @@ from collections.abc import Iterable, Mapping
 
 from ....module_utils.generator.phases.await_report import add_tick_interval
 from ....module_utils.records.figures import Figure, Spread
-from ....module_utils.records.measurement import lookup, require
 from ....module_utils.records.measurements.calls import ProbeServices
 from ....module_utils.records.measurements.services import AwaitResult, CreateResult
 from ....module_utils.records.record import ABSENT
@@ -26,7 +25,8 @@ from ..rounds import duration_sort_key, with_caveats
 
 def probe_metrics(steps: Iterable[Mapping[str, object]]) -> list[ProbeServices]:
     """Return the probe services' metrics from each step, of any phase, that created probe services."""
-    stored = (lookup(step, "planned.probes") or step.get("probes") for step in steps)
+    planned = (part if isinstance(part := step.get("planned"), dict) else step for step in steps)
+    stored = (step.get("probes") for step in planned)
     probes_by_step = (load(ProbeServices, probes) for probes in stored if isinstance(probes, dict) and "sent" in probes)
     return [probes for probes in probes_by_step if probes.sent]
 
@@ -43,15 +43,15 @@ def with_overall_rates(create: CreateResult, probes_by_step: list[ProbeServices]
     slowest = min(probes_by_step, key=lambda probes: duration_sort_key(probes.create_rate))
     rate, server_rate = _multiplied(slowest.create_rate, senders), _multiplied(slowest.server_create_rate, senders)
     rate.coverage = "probe services"
-    if create.rate.value is None or create.rate.value <= require(rate):
+    if create.rate.value is None or rate.value is None or create.rate.value <= rate.value:
         rate, server_rate = create.rate, create.server_rate or create.rate
-    failed = sum(int(require(probes.failed)) for probes in probes_by_step)
+    failed = sum(probes.failed or 0 for probes in probes_by_step)
     return create | CreateResult(overall_rate=rate, overall_server_rate=server_rate, probes_failed=failed)
 
 
 def _multiplied(rate: Figure, factor: int) -> Figure:
     value, low, high = (None if figure is None else figure * factor for figure in (rate.value, rate.low, rate.high))
-    return number(value, rate.unit, int(require(rate.n)), low, high)
+    return number(value, rate.unit, rate.n or 0, low, high)
 
 
 def with_overall_latency(

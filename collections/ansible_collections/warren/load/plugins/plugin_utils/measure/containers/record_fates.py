@@ -8,7 +8,6 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils.records.measurements.tree import Measurements
-from ....module_utils.records.shapes import load
 
 
 class Fates(t.NamedTuple):
@@ -23,7 +22,6 @@ class Fates(t.NamedTuple):
 
 def record_fates(measurements: Measurements, phase: t.Literal["cleanup", "settle", "hold.churn"]) -> Fates:
     """Return the counts for the services that a phase deleted. All are 0 if the results do not have them."""
-    measurements = load(Measurements, measurements)  # boundary
     fates = {
         "cleanup": measurements.cleanup.fates,
         "settle": measurements.settle.fates,

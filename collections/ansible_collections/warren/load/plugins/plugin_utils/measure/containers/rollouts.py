@@ -5,9 +5,10 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator, Mapping
 
-from ....module_utils.records.measurement import lookup, read, require
+from ....module_utils.records.measurement import read
 from ....module_utils.records.measurements.rollouts import RollingUpdateResult, RolloutResult
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.shapes import load
@@ -16,17 +17,17 @@ from ....module_utils.text.units import number, pluralize
 
 def rollouts(measurements: Measurements) -> dict[str, RolloutResult]:
     """Return the measurements of each rollout step by its key, in the order in which the steps ran."""
-    measurements = load(Measurements, measurements)  # boundary
     steps = {key: _as_rollout(step) for key, step in measurements.steps.items() if _is_rollout(step)}
     start_times = {step.started for step in steps.values()}
     phases = {"scale": measurements.scale, "rolling_update": measurements.rolling_update}
     others = {name: last for name, last in phases.items() if _is_rollout(last) and last.started not in start_times}
-    return dict(sorted((others | steps).items(), key=lambda item: require(item[1].started)))
+    return dict(sorted((others | steps).items(), key=lambda item: item[1].started or math.inf))
 
 
 def _is_rollout(step: Mapping[str, object]) -> bool:
     """A user's own tasks can report ``fewest_available`` too, but never with a ``low`` bound."""
-    return lookup(step, "fewest_available.low") is not None and "causes" in step
+    fewest = step.get("fewest_available")
+    return isinstance(fewest, dict) and fewest.get("low") is not None and "causes" in step
 
 
 def _as_rollout(step: Mapping[str, object]) -> RolloutResult:

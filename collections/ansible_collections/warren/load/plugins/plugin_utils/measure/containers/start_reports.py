@@ -29,8 +29,6 @@ def start_report_metrics(record: StepRecord, samplers: Sequence[SamplerResult]) 
 
     ``overdue`` is None if no container was overdue, but a way to fail was not tested. ``untested`` lists those ways.
     """
-    record = load(StepRecord, record)  # boundary
-    samplers = [load(SamplerResult, result) for result in samplers]  # boundary
     step = load(UnstartableResult, record.measurements)
     logs = {log.node_id: log for sampler in samplers for log in sampler._worker_logs}
     rows = step.containers

@@ -13,7 +13,6 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 
 from ....module_utils.api.known_defects import EARLY_STOPS, FORGOTTEN_CONTAINERS
-from ....module_utils.records.measurement import require
 from ....module_utils.records.measurements.containers import ExemptStops, Retired
 from ....module_utils.records.measurements.resources import Resources
 from ....module_utils.records.measurements.rollouts import RolloutResult
@@ -34,9 +33,6 @@ def retired_metrics(
 
     ``retired`` is from module_utils/generator/checks/retirements.py. ``uncertainties`` are those of the hosts' clocks.
     """
-    samplers = [load(SamplerResult, result) for result in samplers]  # boundary
-    resources = load(Resources, resources)  # boundary
-    retired = {name: load(Retirement, entry) for name, entry in retired.items()}  # boundary
     hosts_with_exits = {row.host for row in worker_rows(resources) if row.ended or row.restarts}
     observed_count, overruns = 0, []
     exempt: dict[str, list[bool]] = {}  # by the known defect that exempts them, whether each container ran too long
@@ -71,7 +67,6 @@ def retired_metrics(
 
 def with_deferred_stops(records: Mapping[str, StepRecord]) -> dict[str, StepRecord]:
     """Complete the records of the rollouts that did not wait for their old containers, from the cleanup's last poll."""
-    records = {key: load(StepRecord, record) for key, record in records.items()}  # boundary
     cleanup = next((record for record in records.values() if record._unreported), None)
     return {key: _with_stops(record, cleanup) if cleanup else record for key, record in records.items()}
 
@@ -82,7 +77,8 @@ def _with_stops(rollout: StepRecord, cleanup: StepRecord) -> StepRecord:
         return rollout
     measured = load(RolloutResult, rollout.measurements)
     measured.not_stopped = len(stopping_ids.intersection(cleanup._unreported.ids))
-    measured.stops_checked = require(cleanup._unreported.at) - require(measured.started)
+    if cleanup._unreported.at is not None and measured.started is not None:
+        measured.stops_checked = cleanup._unreported.at - measured.started
     return rollout | StepRecord(measurements=measured)
 
 

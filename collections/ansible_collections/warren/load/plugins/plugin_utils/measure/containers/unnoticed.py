@@ -19,7 +19,6 @@ from ....module_utils.records.measurements.containers import Containers
 from ....module_utils.records.record import ABSENT
 from ....module_utils.records.run_containers import Reported
 from ....module_utils.records.sampling import SamplerResult
-from ....module_utils.records.shapes import load
 
 # v1.6.0 needs up to 10 s: one tick of the worker's monitor, and one heartbeat.
 TIMEOUT = 30.0
@@ -34,14 +33,12 @@ class Exit(t.NamedTuple):
 
 
 def notice_metrics(
-    samplers: Iterable[SamplerResult],
+    samplers: Sequence[SamplerResult],
     reported: Reported,
     uncertainties: Mapping[str, float],
     hollow_speed_up: float = 1.0,
 ) -> Containers:
     """Return the counts ``noticed`` and ``unnoticed``. A container that ended just before the last poll is neither."""
-    samplers = [load(SamplerResult, result) for result in samplers]  # boundary
-    reported = load(Reported, reported)  # boundary
     noticed = 0
     unnoticed: list[str] = []
     for result in samplers:

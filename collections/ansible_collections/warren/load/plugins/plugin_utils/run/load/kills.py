@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils.generator.phases.faults.victims import SIGKILL, SIGTERM
-from ....module_utils.records.measurement import tree_at
+from ....module_utils.records.shapes import load
 from ....module_utils.text.units import truncate_list
 from ...phases.step import Step
 from ..run import Run
@@ -84,8 +84,8 @@ def kill(run: Run, host: StageHost, name: str) -> None:
             result = host.call("_kill_containers", arguments | {"gracefully": signal == SIGTERM})
             if result.get("failed"):
                 state["errors"].append(f"{name}: {str(result.get('msg')).rstrip('.')}")
-            kill_times = tree_at(run.clocks.convert(result | {"item": {"host": name}}), "_killed")
-            for container, killed_at in kill_times.items():
+            converted = run.clocks.convert(result | {"item": {"host": name}})
+            for container, killed_at in load(dict[str, float], converted.get("_killed", {})).items():
                 by_id[container] |= {"at": killed_at, "signal": signal}
     run.state.kills[key] = state
 

@@ -83,10 +83,6 @@ class Options:
         check_run_id(self.run_id)
         check_positive(interval=self.interval, clock_factor=self.clock_factor)
 
-    @property
-    def restarts(self) -> bool:
-        return self._restarts
-
 
 @dataclasses.dataclass
 class FaultProgress:
@@ -224,10 +220,6 @@ class RecoveryTracker:
         """Return the workers that Warren lists as ready, but that have sent no heartbeat since ``moment``."""
         return {node for node in self.ready if node in self._heartbeats and self._heartbeats[node][1] < moment}
 
-    def counted(self, lost: frozenset[str]) -> dict[str, list[float]]:
-        """Return the sorted start times of each service's running containers, excluding those on ``lost`` nodes."""
-        return {slot.service: times for slot, times in self.running_by_slot(lost, {}).items()}
-
     def running_by_slot(self, lost: frozenset[str], sizes: Sizes) -> dict[Slot, list[float]]:
         """Return the sorted start times of each slot's running containers, excluding those on ``lost`` nodes."""
         start_times: dict[Slot, list[float]] = defaultdict(list)
@@ -248,12 +240,11 @@ class RecoveryTracker:
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> RecoveryResult:
     """Poll until the cluster has recovered or cannot recover. Return the ``recovery`` module's measurements."""
     with contextlib.closing(journal.Journal(Path(options.beside) / "journal.jsonl")) as shared_journal:
-        tracker, progress = RecoveryTracker(options.run_id), FaultProgress(load=options.steady)
         folder = _marker_folder(options, reporter)
-        restarts = RestartWatch(cluster, options.run_id, folder) if options.restarts else None
+        restarts = RestartWatch(cluster, options.run_id, folder) if options._restarts else None
         async with restarts or contextlib.nullcontext():
-            changes = Changes(reporter, shared_journal)
-            measured = await _Watcher(cluster, options, reporter, changes, tracker, progress, restarts).watch()
+            watcher = _Watcher(cluster, options, reporter, Changes(reporter, shared_journal), restarts)
+            measured, tracker = await watcher.watch(), watcher.tracker
         if episode := fault_marks.read_episode(folder):
             until = time.time() if measured.settled else None
             # After a short fault, the longest silence may be an ordinary one from before it.
@@ -279,24 +270,17 @@ def _marker_folder(options: Options, reporter: Reporter) -> Path:
 
 
 class _Watcher:
-    """The polling loop, which feeds ``changes``, ``tracker`` and ``progress``, and decides when to end."""
+    """The polling loop, which feeds ``changes`` and its tracker, and decides when to end."""
 
     def __init__(
-        self,
-        cluster: Cluster,
-        options: Options,
-        reporter: Reporter,
-        changes: Changes,
-        tracker: RecoveryTracker,
-        progress: FaultProgress,
-        restarts: RestartWatch | None,
+        self, cluster: Cluster, options: Options, reporter: Reporter, changes: Changes, restarts: RestartWatch | None
     ) -> None:
         self._cluster = cluster
         self._options = options
         self._reporter = reporter
         self._changes = changes
-        self._tracker = tracker
-        self._progress = progress
+        self.tracker = RecoveryTracker(options.run_id)
+        self._progress = FaultProgress(load=options.steady)
         self._restarts = restarts
         self._observer = Observer(cluster)
         self._folder = _marker_folder(options, reporter)
@@ -308,7 +292,6 @@ class _Watcher:
         self._retries = Retries(reporter)
         self._unplaced = Unplaced()
         self._connected = True
-        self._all_managers_lost = False
         self._settled = False
         self._give_up_reason: str | None = None
 
@@ -316,7 +299,7 @@ class _Watcher:
         """Poll until the cluster has recovered, recovery is ruled out, or the phase is stopped."""
         while True:
             poll_started = time.monotonic()
-            self._read_markers()
+            self._progress.look(self._folder)
             await self._try_poll()
             self._assess()
             if self._settled or self._give_up_reason:
@@ -337,11 +320,11 @@ class _Watcher:
             unplaced_for=self._unplaced.seconds,
             why=self._give_up_reason or "",
             restarts=list(self._restarts.results.values()) if self._restarts else [],
-        ) | _measurements(self._tracker, self._sizes, self._progress)
+        ) | _measurements(self.tracker, self._sizes, self._progress)
 
-    def _read_markers(self) -> None:
-        self._progress.look(self._folder)
-        self._all_managers_lost = self._progress.lost >= self._cluster.managers.keys()
+    @property
+    def _all_managers_lost(self) -> bool:
+        return self._progress.lost >= self._cluster.managers.keys()
 
     async def _try_poll(self) -> None:
         """Poll if a manager can be reached. After a transient error, the next call reconnects first."""
@@ -365,7 +348,7 @@ class _Watcher:
         asked_at = time.time()
         nodes = await self._observer.nodes()
         records = await self._observer.containers()
-        self._tracker.take(asked_at, nodes, [record for record in records if record.service_id not in self._deleted])
+        self.tracker.take(asked_at, nodes, [record for record in records if record.service_id not in self._deleted])
         now = time.time()
         self._changes.take_nodes(nodes)
         self._changes.take(watched_records(records, run_id), now)
@@ -379,7 +362,7 @@ class _Watcher:
 
     def _assess(self) -> None:
         """Compare the running containers with those that are needed, and report the progress."""
-        tracker = self._tracker
+        tracker = self.tracker
         progress = self._progress
         if progress.load and not (self._sizes or self._options.steady):
             self._sizes = _expected_sizes(self._folder, self._options.run_id)
@@ -405,9 +388,9 @@ class _Watcher:
         if not self._progress.fault:
             return
         now = time.time()
-        if not _detection_over(self._tracker, self._progress, now, self._options.clock_factor):
+        if not _detection_over(self.tracker, self._progress, now, self._options.clock_factor):
             return
-        if _may_return(self._tracker, self._progress, now, self._options.clock_factor):
+        if _may_return(self.tracker, self._progress, now, self._options.clock_factor):
             return
         running_again = all(len(running.get(slot, [])) >= count for slot, count in needed.items())
         self._settled = self._connected and running_again
@@ -416,7 +399,7 @@ class _Watcher:
 
     def _reason_to_give_up(self, now: float) -> str | None:
         """Return a reason to give up if no worker has been ready, or nothing has changed, for too long, else None."""
-        tracker = self._tracker
+        tracker = self.tracker
         no_worker_timeout = max(NO_WORKER / self._options.clock_factor, 2 * tracker.heartbeat)
         if not tracker.ready and now - tracker.ready_at >= no_worker_timeout:
             return "no worker is ready, and none came back"

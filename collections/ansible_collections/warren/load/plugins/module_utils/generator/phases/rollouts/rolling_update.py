@@ -41,10 +41,6 @@ class Options:
     _own_registry: bool = False
     _pulls_images: bool = True
 
-    @property
-    def pulls_images(self) -> bool:
-        return self._pulls_images
-
     def __post_init__(self) -> None:
         check_run_id(self.run_id)
         check_positive(interval=self.interval, stop_timeout=self.stop_timeout)
@@ -60,7 +56,7 @@ class Options:
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> RollingUpdateResult:
     """Update the services, and return the ``rolling_update`` module's measurements."""
-    rollout = Rollout(cluster, options.run_id, options.interval, reporter, pulls=options.pulls_images)
+    rollout = Rollout(cluster, options.run_id, options.interval, reporter, pulls=options._pulls_images)
     services = await rollout.wait_for_services()
     targets = [
         RolloutTarget(service.id, rollout.size(service), rollout.size(service), options.image_after(service.image))

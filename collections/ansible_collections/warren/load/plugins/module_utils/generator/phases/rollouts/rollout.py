@@ -22,7 +22,7 @@ from ...checks.ledger import Ledger
 from ...checks.placement import size_of
 from ...checks.side_effects import Baseline
 from ...engine import samples
-from ...polling.observing import Observer, is_running, most_frequent, ready_workers
+from ...polling.observing import Observer, is_running, most_frequent, no_services, ready_workers
 from ...polling.record_watch import Changes, watched_records
 from ...polling.retries import Retries
 from ...polling.stray_records import StrayRecords
@@ -80,9 +80,7 @@ class Rollout:
             service for service in all_services if run_id_of(service.name) == self._run_id and index_of(service.name)
         ]
         if not services:
-            raise ValueError(
-                f"run_id: run {self._run_id} has no services on the cluster; create them first, under the same run id"
-            )
+            raise no_services(self._run_id)
         self._services = services
         bystanders = Ledger.read(self._reporter.journal.path).ids_of(lambda kind: kind.bystander)
         if bystanders.issuperset(service.id for service in services):

@@ -46,10 +46,6 @@ class Options:
     stop_timeout: float = 30.0
     _pulls_images: bool = True
 
-    @property
-    def pulls_images(self) -> bool:
-        return self._pulls_images
-
     def __post_init__(self) -> None:
         check_run_id(self.run_id)
         check_positive(interval=self.interval)
@@ -63,7 +59,7 @@ class Options:
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> RolloutResult:
     """Resize the replicated services, and return the ``scale`` module's measurements."""
-    rollout = Rollout(cluster, options.run_id, options.interval, reporter, pulls=options.pulls_images)
+    rollout = Rollout(cluster, options.run_id, options.interval, reporter, pulls=options._pulls_images)
     creates = (event for event in journal.read(reporter.journal.path) if isinstance(event, CreateSent))
     initial_replicas = {event.service: event.replicas for event in creates}
     targets = [

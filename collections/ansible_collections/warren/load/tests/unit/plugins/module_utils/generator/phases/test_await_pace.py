@@ -13,6 +13,7 @@ import types
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import DeadlineExceeded
+from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import (
     await_containers,
     await_pace,
@@ -111,6 +112,7 @@ def test_a_capture_ends_before_the_next_measurement(monkeypatch, limits, ends):
 
 @pytest.mark.parametrize(("node", "settled"), [("worker-1", False), ("worker-2", True)])
 def test_the_phase_waits_only_for_a_node_that_may_be_pulling(monkeypatch, run_phase, cluster, node, settled):
+    cluster.nodes.append(message("Node")(id="worker-2", role="worker", status="ready"))
     run_phase(create, create.Options(RUN_ID, 1, 2, "image"))
     (service,) = cluster.services.values()
     cluster.add_container(service)
@@ -125,6 +127,7 @@ def test_the_phase_waits_only_for_a_node_that_may_be_pulling(monkeypatch, run_ph
 @pytest.fixture
 def wait_for_reported(run_phase, cluster, tmp_path, virtual_clock):
     """Waits for two pending containers, and calls ``each_second(seconds, records, log)`` before each poll."""
+    cluster.nodes.append(message("Node")(id="worker-2", role="worker", status="ready"))
 
     def wait(each_second=lambda *_state: None, *, acknowledged=True):
         run_phase(create, create.Options(RUN_ID, 1, 2, "image"))

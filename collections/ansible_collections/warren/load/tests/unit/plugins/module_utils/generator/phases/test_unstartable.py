@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.judge import judging, 
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families import unstartable as findings
 from ansible_collections.warren.load.plugins.plugin_utils.explain.findings.evidence import Evidence
 from ansible_collections.warren.load.plugins.plugin_utils.measure.containers.start_reports import start_report_metrics
+from ansible_collections.warren.load.tests.support.json_arguments import taking_json
 from ansible_collections.warren.load.tests.support.searches import objectives
 
 from .conftest import RUN_ID
@@ -78,7 +79,7 @@ def watch(cluster, run_phase):
 def judged(step, containerd=None, logs=()):
     """Return the objective's verdict, and the findings."""
     record = {"measurements": step, "_containerd": PULLED if containerd is None else containerd}
-    measurements = {"unstartable": start_report_metrics(record, [{"_worker_logs": list(logs)}])}
+    measurements = {"unstartable": taking_json(start_report_metrics)(record, [{"_worker_logs": list(logs)}])}
     objective = rows.load_rows([row for row in objectives() if row["id"] == findings.OBJECTIVE])
     verdict = judging.judge(measurements, {}, objective, scale="small")["judgements"][0]["verdict"]
     evidence = Evidence({"measurements": measurements})

@@ -8,6 +8,7 @@ import pytest
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families import rollout as rollout_checks
 from ansible_collections.warren.load.plugins.plugin_utils.explain.findings.evidence import Evidence
 from ansible_collections.warren.load.plugins.plugin_utils.measure.containers.rollouts import rollout_facts
+from ansible_collections.warren.load.tests.support.json_arguments import taking_json
 
 SCALED = {
     **dict.fromkeys(("unconverged", "refused", "not_stopped"), 0),
@@ -90,4 +91,4 @@ def test_retired_containers_that_still_run_count_only_after_convergence():
     ],
 )
 def test_the_report_s_lines_on_a_rollout(rollout, texts):
-    assert [text for _name, text in rollout_facts({"steps": {"grow": rollout}})] == texts
+    assert [text for _name, text in taking_json(rollout_facts)({"steps": {"grow": rollout}})] == texts

@@ -9,6 +9,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.explain.families.findi
 from ansible_collections.warren.load.plugins.plugin_utils.explain.findings import start_rules
 from ansible_collections.warren.load.plugins.plugin_utils.explain.findings.evidence import Evidence
 from ansible_collections.warren.load.plugins.plugin_utils.measure.containers.failed_starts import failed_start_metrics
+from ansible_collections.warren.load.tests.support.json_arguments import taking_json
 
 
 @pytest.mark.parametrize(
@@ -36,7 +37,7 @@ AWAITED = {"expected": 3, "ever_running": 0, "failed_starts": {"w1": 9}}
 def metrics(logs, awaited=None, services=(), real_workers=True):
     samplers = [{"item": {"host": "node-1"}, "_worker_logs": logs}]
     measurements = {"await": AWAITED | (awaited or {})}
-    return failed_start_metrics(samplers, {"services": services}, measurements, real_workers=real_workers)
+    return taking_json(failed_start_metrics)(samplers, {"services": services}, measurements, real_workers=real_workers)
 
 
 @pytest.mark.parametrize(

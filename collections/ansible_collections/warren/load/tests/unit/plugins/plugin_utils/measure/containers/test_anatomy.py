@@ -9,6 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.plugin_utils.measure.containers.anatomy import STEPS, anatomy
+from ansible_collections.warren.load.tests.support.json_arguments import taking_json
 
 HOLLOW = {"marks": ["simulator", "hollow"]}
 
@@ -29,7 +30,9 @@ def measured(process=None, total=7.0, **waited):
 
 
 def steps(measurements, run=None, **environment):
-    return {row["step"]: (row["low"], row["high"]) for row in anatomy(measurements, run or {}, environment)}
+    return {
+        row["step"]: (row["low"], row["high"]) for row in taking_json(anatomy)(measurements, run or {}, environment)
+    }
 
 
 def test_what_was_measured_is_a_value_and_the_rest_has_bounds():
@@ -70,9 +73,9 @@ def test_what_could_not_be_seen_is_not_told(waited):
 
 
 def test_a_run_that_did_not_wait_has_none():
-    assert anatomy({"create": measured()["create"]}, {}, {}) == []
-    assert anatomy({}, {}, {}) == []
-    assert anatomy(measured() | {"settle": {}}, {}, {}) == []
+    assert taking_json(anatomy)({"create": measured()["create"]}, {}, {}) == []
+    assert taking_json(anatomy)({}, {}, {}) == []
+    assert taking_json(anatomy)(measured() | {"settle": {}}, {}, {}) == []
 
 
 @given(st.floats(0, 100), st.floats(0.1, 10), st.floats(0.01, 20), st.booleans())
@@ -89,7 +92,7 @@ def test_the_truth_lies_within_the_bounds(start, resolution, factor, watched):
 
 
 def test_steps_stand_beside_their_timers():
-    timers = {row["step"]: row["timer"] for row in anatomy(measured(), HOLLOW, {}) if row["timer"]}
+    timers = {row["step"]: row["timer"] for row in taking_json(anatomy)(measured(), HOLLOW, {}) if row["timer"]}
     assert timers == {"worker poll": 3, "heartbeat": 5, "look": 1}
     probed = measured() | {"latency": {"probes": {"scheduler_period": {"value": 20.0}}}}
-    assert anatomy(probed, HOLLOW, {})[STEPS.index("scheduler tick")]["timer"] == 20
+    assert taking_json(anatomy)(probed, HOLLOW, {})[STEPS.index("scheduler tick")]["timer"] == 20

@@ -53,7 +53,7 @@ def containers_of(seen, recorded, measurements, removed=(), hollow=False, clocks
         hosts=clocks,
         workers=workers,
     )
-    return fold._containers(observations, measurements)
+    return fold._containers(observations, load(Measurements, measurements))
 
 
 def test_a_death_between_await_and_cleanup():

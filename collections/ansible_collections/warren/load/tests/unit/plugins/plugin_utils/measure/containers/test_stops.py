@@ -16,6 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.measure.containers.sto
 )
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.assembly import assemble
 from ansible_collections.warren.load.tests.support.clocks import converted
+from ansible_collections.warren.load.tests.support.json_arguments import taking_json
 from ansible_collections.warren.load.tests.support.searches import objectives
 
 RETIRED = {"c": {"node": "worker-1", "service": "web", "wanted_until": 90.0, "since": 100.0, "due": 130.0}}
@@ -35,7 +36,7 @@ def real(end, start=50.0, **gaps):
     ("end", "ahead", "late"), [(113, 0, 0), (None, 0, 1), (140, 0, 1), (140, 27, 0), (113, -27, 1)]
 )
 def test_a_container_must_have_stopped_when_it_is_due(host, end, ahead, late):
-    found = retired_metrics(RETIRED, [converted(host(end), ahead)], {}, {"edge": 0.1})
+    found = taking_json(retired_metrics)(RETIRED, [converted(host(end), ahead)], {}, {"edge": 0.1})
     assert (found["observed"], found["not_stopped"]) == (1, late)
 
 
@@ -51,7 +52,7 @@ def test_a_container_must_have_stopped_when_it_is_due(host, end, ahead, late):
 )
 def test_nothing_is_said_without_observation(samplers, worker):
     resources = {"workers": [{"host": "edge", "ended": False, "restarts": 0, **worker}]}
-    assert retired_metrics(RETIRED, samplers, resources, {}) == {}
+    assert taking_json(retired_metrics)(RETIRED, samplers, resources, {}) == {}
 
 
 @pytest.mark.parametrize(("end", "late"), [(None, 1), (113, 0)])
@@ -65,7 +66,7 @@ def test_nothing_is_said_without_observation(samplers, worker):
 )
 def test_an_exempt_container_counts_for_its_known_defect(start, worker, defect, end, late):
     resources = {"workers": [{"host": "edge", "ended": False, "restarts": 0, **worker}]}
-    found = retired_metrics(RETIRED, [real(end, start)], resources, {})
+    found = taking_json(retired_metrics)(RETIRED, [real(end, start)], resources, {})
     assert found == {"exempt": {defect: {"observed": 1, "not_stopped": late}}}
 
 
@@ -73,7 +74,9 @@ def test_an_exempt_container_counts_for_its_known_defect(start, worker, defect, 
     ("samplers", "verdict"), [([hollow(None)], "fail"), ([hollow(103)], "pass"), ([], "not judged")]
 )
 def test_the_objective(small, samplers, verdict):
-    measured = load(Measurements, small["measurements"] | {"retired": retired_metrics(RETIRED, samplers, {}, {})})
+    measured = load(
+        Measurements, small["measurements"] | {"retired": taking_json(retired_metrics)(RETIRED, samplers, {}, {})}
+    )
     own = rows.load_rows([row for row in objectives() if row["id"] in ("containers-stopped", "manager-memory")])
     judgement = judging.judge(measured, small["audit"], own, scale="small", marks=["hollow"])
     assert (judgement["judgements"][-1]["verdict"], judgement["green"]) == (verdict, verdict != "fail")
@@ -93,5 +96,5 @@ def test_the_objective(small, samplers, verdict):
 )
 def test_the_cleanup_counts_the_stops_that_a_rollout_did_not_wait_for(cleanup, expected):
     down = {"_stopping": ["c"], "measurements": {"started": 90.0, "not_stopped": None}}
-    step = with_deferred_stops({"down": down, "cleanup": cleanup})["down"]["measurements"]
+    step = taking_json(with_deferred_stops)({"down": down, "cleanup": cleanup})["down"]["measurements"]
     assert (step["not_stopped"], step.get("stops_checked")) == expected

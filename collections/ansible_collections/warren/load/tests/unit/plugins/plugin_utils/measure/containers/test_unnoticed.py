@@ -8,6 +8,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.judge.rows import load_rows
 from ansible_collections.warren.load.plugins.plugin_utils.measure.containers.unnoticed import notice_metrics
+from ansible_collections.warren.load.tests.support.json_arguments import taking_json
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 EXIT = 1000.0
@@ -24,7 +25,7 @@ def real(start=900.0):
 def counts(sampler, running_for, *, ended=True, silences=(), uncertainty=0.0, speed_up=1.0):
     last = EXIT + running_for
     reported = {"containers": {"a": ("w1", last, last + 1 if ended else None)}, "silences": {"w1": list(silences)}}
-    found = notice_metrics([sampler], reported, {"h": uncertainty}, speed_up)
+    found = taking_json(notice_metrics)([sampler], reported, {"h": uncertainty}, speed_up)
     return found["noticed"], found["unnoticed"]
 
 
@@ -66,7 +67,10 @@ def test_a_faster_clock_shortens_the_time_down_to_5_seconds():
 
 
 def test_containers_of_others_are_ignored():
-    assert notice_metrics([real()], {"containers": {}, "silences": {}}, {}) == {"noticed": 0, "unnoticed": 0}
+    assert taking_json(notice_metrics)([real()], {"containers": {}, "silences": {}}, {}) == {
+        "noticed": 0,
+        "unnoticed": 0,
+    }
 
 
 @pytest.mark.parametrize(("noticed", "unnoticed", "verdict"), [(0, 0, "not judged"), (3, 0, "pass"), (2, 1, "fail")])

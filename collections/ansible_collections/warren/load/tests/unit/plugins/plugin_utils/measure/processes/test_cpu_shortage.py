@@ -218,3 +218,10 @@ def test_steady_starvation_excuses_a_bounded_p99_but_no_idle_stall(times_limit, 
 def test_steady_starvation_does_not_excuse_the_slowest_call():
     """Its fraction decides whether a timeout is excused."""
     assert slow_calls(10_000, 1500)["response_time"]["max"]["starved"] == 0
+
+
+@pytest.mark.parametrize(("ended", "verdict"), [(200, "invalid"), (0, "fail")])
+def test_a_busy_host_excuses_replacements_but_no_surplus(ended, verdict):
+    changes = {"containers_changed": 200, "containers_extra": 200, "containers_ended": ended}
+    found = judged({"await": STUCK, "invariants": changes}, {"managers": [process("one", 100, 200)]})
+    assert found["containers-stable"]["verdict"] == verdict

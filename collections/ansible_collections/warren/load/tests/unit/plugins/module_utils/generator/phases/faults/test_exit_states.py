@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.generator.phases.faults.replacements import ReplacementTracker
 from ansible_collections.warren.load.plugins.plugin_utils.measure.containers import failed_starts, kill_steps
+from ansible_collections.warren.load.tests.support.json_arguments import taking_json
 
 RUNNING, RETIRED = "running", "shutdown"
 
@@ -23,7 +24,7 @@ def counts(signal, states, code=0):
         tracker.take([record] if record else [], now)
     step = {"killed": 1, "unreplaced": 0, "ends": tracker.ends(), "terminated": "c" if signal == "SIGTERM" else None}
     samplers = [{"containerd": {"lives": [("c", 0.0, 1.0, code, False)]}}]
-    step = kill_steps.with_exit_codes({"kill_containers": step}, samplers)["kill_containers"]
+    step = taking_json(kill_steps.with_exit_codes)({"kill_containers": step}, samplers)["kill_containers"]
     return step.get("reported"), step.get("misreported")
 
 
@@ -54,5 +55,5 @@ def test_a_container_that_still_ran_when_warren_listed_it_as_failed_is_counted(e
     samplers = [{"containerd": {"lives": [("c", 2.0, exited_at, 0, False)]}}]
     measurements = {"await": {"expected": 1, "ever_running": 0, "failed_starts": {"w": 1}}}
     run = {"records": {"ended": {"c": 5.0}, "ran": {}}}
-    found = failed_starts.failed_start_metrics(samplers, run, measurements, real_workers=True)
+    found = taking_json(failed_starts.failed_start_metrics)(samplers, run, measurements, real_workers=True)
     assert found.get("ran_anyway") == ran_anyway
