@@ -9,3 +9,4 @@ bugfixes:
   - Killed containers whose exit Warren does not notice are reported once. A step that gives up on containers or on a
     rollout is no longer repeated as a failed phase.
   - The state in which Warren lists the containers of a crashed worker is no second problem.
+  - A red row of the scorecard repeats the title of its problem if that is short, because the title names the cause.

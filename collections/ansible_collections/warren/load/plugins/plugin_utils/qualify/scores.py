@@ -93,12 +93,18 @@ def shown_defects(rows: Sequence[Score], parts: Sequence[PartResult]) -> list[st
     return [defect for defect in known.DEFECTS if defect in seen_defects and check_of_defect(defect) in checks]
 
 
+def _summary(failure: RowFailure) -> str:
+    """Say what went wrong. The title of a miss's own problem names the cause, which its objective may not."""
+    leads_problem = failure.miss["id"] == failure.problem.objectives[0] and "defect" not in failure.miss
+    return (leads_problem and failure.problem.brief) or miss_text(failure.miss)
+
+
 def _score(check: Guarantee, plan: Qualification, parts: Sequence[PartResult], failures: Sequence[RowFailure]) -> Score:
     check_parts = _parts_of(check, parts)
     targets = [row for part in check_parts for row in part.judgements if row["id"] == check.id and check in GUIDE]
     target = min(targets, key=lambda row: row["verdict"] == "not judged", default=None)
     if failure := next((failure for failure in failures if failure.check is check and not failure.cause), None):
-        return Score(check, FAILED, miss_text(failure.miss), failure.part, judgement=target)
+        return Score(check, FAILED, _summary(failure), failure.part, judgement=target)
     for failure in failures:
         is_its_miss = failure.check is check is not OTHERS or (
             failure.part in check_parts and failure.miss.get("step") in check.steps
