@@ -13,6 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.judge.judging import j
 from ansible_collections.warren.load.plugins.module_utils.judge.rows import load_rows
 from ansible_collections.warren.load.plugins.module_utils.records.measurements.profiles import Capture, Profiles
 from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latency_summary
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.owed import enforce
 from ansible_collections.warren.load.plugins.plugin_utils.phases.folding import FoldInput, Observations
@@ -185,7 +186,7 @@ def test_a_users_objective_for_a_missing_phase_is_named(tmp_path, scenarios, gre
 def test_slower_reads_in_the_cleanup_do_not_hide_unanswered_ones_in_a_settle_step():
     reads = {"settle": latency_summary([1.0] * 10, 20), "cleanup": latency_summary([2.0] * 10, 0)}
     measurements = {phase: {"reads": {"response_time": times}} for phase, times in reads.items()}
-    folded = Settle().fold(FoldInput([], {}, Observations(), measurements))
+    folded = Settle().fold(FoldInput([], {}, Observations(), load(Measurements, measurements)))
     rows = load_rows([row for row in built_in_objectives() if row["id"] == "reads-during-delete-p50"])
     assert [judge(found, {}, rows, scale="small")["green"] for found in (measurements, folded)] == [True, False]
 
