@@ -11,7 +11,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import NamedTuple, TypedDict
 
-from ...records.measurements.start import StartCrashRow
+from ...records.measurements.faults import Proof
 
 
 class InjectionPlan(TypedDict, total=False):
@@ -56,19 +56,6 @@ class MissedFault(NamedTuple):
 
     reason: str
     remedy: str
-
-
-class FaultEvidence(TypedDict, total=False):
-    """What the watchdog saw of a fault. It is empty until the fault has ended, and stays so if the watchdog dies."""
-
-    held: float  # the seconds for which the fault was in effect without a break
-    miss: MissedFault | None  # why it ended by itself, or did not reach Warren
-    # For a fault that restarts its target:
-    snapshot: bool | None  # whether the data held a snapshot at the kill; None if there is no such folder
-    started: bool  # whether the command was run again
-    final: bool  # whether it was planned that the manager stays down
-    start_up: float  # the seconds for which the new process was awaited, which are not part of the fault
-    crash: StartCrashRow  # how the new process exited before it listened
 
 
 @dataclass(frozen=True)
@@ -153,9 +140,9 @@ class FaultKind:
         """Inspect the host, and return what is left of the fault. Raises FaultError or OSError if that is unknown."""
         raise NotImplementedError
 
-    def observed(self) -> FaultEvidence:
+    def observed(self) -> Proof:
         """Return what apply() and revert() of this instance have to add to the evidence."""
-        return {}
+        return Proof()
 
     def was_closed_in_error(self, plan: InjectionPlan) -> bool:
         """Return whether an earlier release, which did not check, recorded this fault as undone although it is not."""

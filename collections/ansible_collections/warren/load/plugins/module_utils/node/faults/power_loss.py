@@ -9,6 +9,7 @@ import glob
 import os
 import time
 
+from ...records.measurements.faults import Proof
 from ..processes import loop_disk
 from .kind import FaultRequest, InjectionPlan, MissedFault
 from .power_cut import PowerCut
@@ -54,5 +55,5 @@ class PowerLoss(Restart):
     def revert(self, plan: InjectionPlan) -> str:
         if not plan["final"]:
             return super().revert(plan)
-        self._observed.update({"started": False, "final": True})
+        self._observed |= Proof(started=False, final=True)
         return f"{plan['name']} stays down"

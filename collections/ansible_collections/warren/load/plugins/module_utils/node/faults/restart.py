@@ -13,10 +13,11 @@ import os
 import time
 from dataclasses import replace
 
+from ...records.measurements.faults import Proof
 from ..processes import identity, supervision, warren_command
 from ..state import state_folder
 from ..system import process_program, process_table
-from .kind import FaultError, FaultEvidence, FaultRequest, InjectionPlan, MissedFault
+from .kind import FaultError, FaultRequest, InjectionPlan, MissedFault
 from .process import Kill
 
 
@@ -29,7 +30,7 @@ class Restart(Kill):
     revert_timeout = 60.0  # as for a manager's first start
 
     def __init__(self) -> None:
-        self._observed: FaultEvidence = {}
+        self._observed = Proof()
         self._environment: dict[str, str] = {}  # kept in memory, because a node inherits its caller's secrets
 
     def refusal(self, ask: FaultRequest) -> str | None:
@@ -63,7 +64,7 @@ class Restart(Kill):
         variables = (os.fsdecode(entry).partition("=") for entry in process_table.environment(plan["pid"]))
         self._environment = {name: value for name, _equals, value in variables if name.isidentifier()}
         super().apply(plan)
-        self._observed["snapshot"] = has_snapshot(plan["data_dir"])
+        self._observed.snapshot = has_snapshot(plan["data_dir"])
         self.after_kill(plan)
 
     def after_kill(self, plan: InjectionPlan) -> None:
@@ -83,17 +84,17 @@ class Restart(Kill):
         except (supervision.SupervisionError, state_folder.StateFolderError, OSError) as error:
             if not (isinstance(error, supervision.SupervisionError) and error.crash):
                 return self._not_started(MissedFault(f"its host could not start {name} again", str(error)))
-            self._observed["crash"], start_up_seconds = error.crash, time.monotonic() - began
-        self._observed.update({"started": True, "start_up": round(start_up_seconds, 3)})
-        return f"{name} was started again" + (", and exited" if "crash" in self._observed else "")
+            self._observed.crash, start_up_seconds = error.crash, time.monotonic() - began
+        self._observed |= Proof(started=True, start_up=round(start_up_seconds, 3))
+        return f"{name} was started again" + (", and exited" if self._observed.crash else "")
 
-    def observed(self) -> FaultEvidence:
+    def observed(self) -> Proof:
         return self._observed
 
     def _not_started(self, miss: MissedFault) -> str:
         """Note in the evidence that the manager was not started again, and return the reason."""
-        if "started" not in self._observed:  # revert() may be called repeatedly
-            self._observed.update({"started": False, "miss": miss})
+        if self._observed.started is None:  # revert() may be called repeatedly
+            self._observed |= Proof(started=False, miss=miss)
         return miss.reason
 
 

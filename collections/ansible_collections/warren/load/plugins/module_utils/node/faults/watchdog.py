@@ -25,15 +25,17 @@ import sys
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from dataclasses import asdict, dataclass, field
+from dataclasses import dataclass, field
 from types import FrameType
 
 from ...files import locked, replacing
+from ...records.measurements.faults import Proof
+from ...records.record import NULL
 from ..processes import identity, supervision
 from ..state import state_folder
 from ..system import process_table, standalone
 from . import fault_kinds
-from .kind import FaultError, FaultEvidence, FaultKind, FaultRequest, InjectionPlan, MissedFault
+from .kind import FaultError, FaultKind, FaultRequest, InjectionPlan, MissedFault
 
 APPLIED = "Applied"
 FAILED = "Failed: "
@@ -76,7 +78,7 @@ class FaultState:
     outcome: str = ""
     error: str = ""
     clock: float = field(default=0.0)  # time.monotonic() when the fault began
-    evidence: FaultEvidence = field(default_factory=FaultEvidence)
+    evidence: Proof = field(default_factory=Proof)
 
     @property
     def needs_undo(self) -> bool:
@@ -227,6 +229,7 @@ def read(fault_dir: str) -> FaultState | None:
     try:
         with state_folder.open_trusted(os.path.join(fault_dir, "fault.json")) as stream:
             state = FaultState(**json.load(stream))
+        state.evidence = Proof() | state.evidence  # not validated, because the undo must not depend on it
     except state_folder.StateFolderError as error:
         raise FaultError(str(error)) from error
     except (FileNotFoundError, NotADirectoryError, ValueError, TypeError):
@@ -316,7 +319,7 @@ class Watchdog:
                 confirmed_at = confirmed_at if miss else now
             if reason:
                 held_seconds = round(confirmed_at - applied_at, 3)
-                self.state.evidence = {"held": held_seconds, "miss": miss or self._observe(self.kind.miss)}
+                self.state.evidence = Proof(held=held_seconds, miss=miss or self._observe(self.kind.miss) or NULL)
                 return reason
             time.sleep(min(POLL_INTERVAL, max(0.0, deadline - time.monotonic())))
 
@@ -408,7 +411,7 @@ def _try_undo(state: FaultState, kind: FaultKind, final_state: str, undone_by: s
         if state.evidence:
             state.evidence.update(observed)
         if state.began is not None:
-            state.ended = round(state.began + time.monotonic() - state.clock - observed.get("start_up", 0.0), 6)
+            state.ended = round(state.began + time.monotonic() - state.clock - (observed.start_up or 0.0), 6)
 
 
 def _error_message(error: BaseException, state: FaultState) -> str:
@@ -446,7 +449,7 @@ def _write_state(fault_dir: str, state: FaultState) -> None:
     """Write fault.json atomically with mode 0600, and fsync it, because undoing the fault depends on this file."""
     try:
         with replacing(os.path.join(fault_dir, "fault.json"), 0o600) as stream:
-            stream.write(json.dumps(asdict(state)).encode())
+            stream.write(json.dumps(vars(state)).encode())
             stream.flush()
             os.fsync(stream.fileno())
     except FileNotFoundError:

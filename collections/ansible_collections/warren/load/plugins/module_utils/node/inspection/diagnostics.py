@@ -12,8 +12,9 @@ import re
 import socket
 import tarfile
 import time
+from collections.abc import Mapping
 from datetime import datetime
-from typing import TYPE_CHECKING, TypedDict
+from typing import TypedDict
 
 from ...text import untrusted
 from ...text.masking import masked, masked_end
@@ -22,10 +23,6 @@ from ..processes import targets, warren_nodes
 from ..sampler import log_lines, metrics_page
 from ..system import commands, process_table
 from . import host
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
 
 CPU_SAMPLE_SECONDS = 0.5  # seconds over which CPU use is measured
 HTTP_TIMEOUT = 3.0  # timeout in seconds for fetching a process's metrics or pprof page
@@ -84,16 +81,25 @@ class ProcessState(TypedDict, total=False):
     cpu_share: float | None
 
 
-class HostState(TypedDict):
+class ContainerCounts(TypedDict, total=False):
+    """The containers that containerd reports on a host, or the error if it could not be queried."""
+
+    running: int
+    stopped: int
+    silent: str
+    unreadable: str  # the first line of ctr's output that cannot be parsed
+
+
+class HostState(TypedDict, total=False):
     """The current state of a host's processes, ports and disk."""
 
     processes: list[ProcessState]
-    ports: Mapping[str, object]
+    ports: dict[str, str]
     disk_free: int
     disk_used: float
     memory_free: int | None
     containerd: bool
-    containers: dict[str, int | str] | None
+    containers: ContainerCounts | None
     time: float
 
 
@@ -132,12 +138,7 @@ def inspect_host(processes: list[targets.Target], path: str, cluster: list[str] 
     }
 
 
-def _container_counts(sockets: set[str]) -> dict[str, int | str]:
-    """Return the numbers of Warren's running and stopped containers.
-
-    Returns ``{"silent": error message}`` instead if containerd does not respond, or ``{"unreadable": first bad
-    line}`` if ctr's output cannot be parsed.
-    """
+def _container_counts(sockets: set[str]) -> ContainerCounts:
     bad_lines: list[str] = []
     try:
         states = [
@@ -149,7 +150,7 @@ def _container_counts(sockets: set[str]) -> dict[str, int | str]:
         return {"silent": str(error)}
     if bad_lines:
         return {"unreadable": log_lines.format_line(bad_lines[0]) or "an empty list"}
-    return {name: states.count(name) for name in (containerd.RUNNING, containerd.STOPPED)}
+    return {"running": states.count(containerd.RUNNING), "stopped": states.count(containerd.STOPPED)}
 
 
 def _process_row(target: targets.Target, pid: int | None, why: str) -> ProcessState:

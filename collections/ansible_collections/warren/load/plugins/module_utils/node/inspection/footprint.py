@@ -175,17 +175,8 @@ def _search_number(pattern: re.Pattern[str], text: str) -> int | None:
 def _databases(pid: int) -> dict[str, DatabaseStats]:
     """Return the statistics of Warren's bbolt files that the process has open, by file name."""
     databases: dict[str, DatabaseStats] = {}
-    folder = os.path.join(process_table.PROC, str(pid), "fd")
-    try:
-        descriptors = os.listdir(folder)
-    except OSError:
-        return {}
-    for descriptor in descriptors:
-        link = os.path.join(folder, descriptor)
-        try:
-            name = os.path.basename(os.readlink(link))
-        except OSError:
-            continue
+    for link, path in (process_table.descriptors(pid) or {}).items():
+        name = os.path.basename(path)
         if name in (STATE_DB, RAFT_LOG_DB) and name not in databases:
             # Open the file through /proc/PID/fd, which works even if the process has another mount namespace.
             stats = database_stats(link)

@@ -15,14 +15,10 @@ import os
 import platform
 import re
 import resource
-from typing import TYPE_CHECKING
 
+from ...records.host_report import HostFacts, ProgramFacts
 from ..containers import containers
 from ..system import cgroup_limits, commands, process_program, process_table
-
-if TYPE_CHECKING:
-    from ...records.host_report import HostFacts, ProgramFacts
-
 
 MEGABYTE = 1 << 20
 CGROUP_V2 = "/sys/fs/cgroup/cgroup.controllers"  # exists only if the host has no cgroup v1

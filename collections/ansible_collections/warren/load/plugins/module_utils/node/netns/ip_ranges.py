@@ -8,13 +8,9 @@ from __future__ import annotations
 import ipaddress
 import re
 from collections.abc import Iterable, Sequence
-from typing import TYPE_CHECKING
 
+from .iproute import Interface, Route
 from .model import NetnsError, Network
-
-if TYPE_CHECKING:
-    from .iproute import Interface, Route
-
 
 # With the IP range "auto", an existing network keeps its range, and a new network gets the first unused default range.
 AUTO = "auto"

@@ -12,20 +12,18 @@ import sys
 import tarfile
 import time
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING, TypedDict
+from dataclasses import asdict
+from typing import TypedDict
 from urllib.parse import urlsplit
 
 from ..processes import identity, supervision
 from ..processes.targets import Target, base_url
 from ..sampler import resource_sampling
+from ..sampler.resource_sampling import SamplingOptions
 from ..state import state_folder
 from ..system import standalone
 from . import profiling
-
-if TYPE_CHECKING:
-    from ..sampler.resource_sampling import SamplingOptions
-    from .profiling import ProfileRow
-
+from .profiling import ProfileRow
 
 READY_TIMEOUT = 15.0
 STOP_GRACE_SECONDS = 20.0  # seconds to wait for the profiler to exit, on top of the time needed to finish a CPU profile
@@ -68,9 +66,8 @@ def start(
     supervision.remove([folder])
     state_folder.make(folder)
     profiling.ProfileCapturer(targets, folder, cpu_seconds).take("baseline")
-    settings = profiling.build_settings(
-        targets, run_id=run_id, cpu_seconds=cpu_seconds, interval=interval, seconds=seconds
-    )
+    timing = {"cpu_seconds": cpu_seconds, "interval": interval, "seconds": seconds}
+    settings = {"targets": list(map(asdict, targets)), "run_id": run_id, **timing}
     path = os.path.join(folder, "settings.json")
     state_folder.write(path, json.dumps(settings))
     program = standalone.write(os.path.join(folder, "profiler.pyz"), profiling)

@@ -11,7 +11,6 @@ unchanged, so that `go tool pprof` can open it.
 
 from __future__ import annotations
 
-import dataclasses
 import json
 import os
 import platform
@@ -20,17 +19,14 @@ import signal
 import sys
 import threading
 import time
-from typing import TYPE_CHECKING, TypedDict
+from types import FrameType
+from typing import TypedDict
 from urllib.parse import urlsplit
 
 from ..processes.targets import PORTS, Target, base_url, find, serves_metrics_page
 from ..sampler import metrics_page, resource_sampling
 from ..system import process_table
 from . import download
-
-if TYPE_CHECKING:
-    from types import FrameType
-
 
 READY = "Profiling"
 ROWS = "profiles.jsonl"
@@ -405,11 +401,6 @@ def _try_capture(capturer: ProfileCapturer, moment: str, target_kind: str = "", 
         sys.stderr.flush()
         return False
     return True
-
-
-def build_settings(targets: list[Target], **settings: object) -> dict[str, object]:
-    """Return the content of the background profiler's settings file."""
-    return {"targets": [dataclasses.asdict(target) for target in targets], **settings}
 
 
 def main(arguments: list[str]) -> int:

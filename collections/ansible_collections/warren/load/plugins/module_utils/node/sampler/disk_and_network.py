@@ -33,15 +33,8 @@ TIME_LIMIT = 2.0  # maximum seconds to spend on one measurement of disk sync tim
 
 def data_files(pid: int) -> dict[str, str]:
     """Return ``{file name: path}`` for a manager's database files. The paths are valid from any mount namespace."""
-    proc_folder = os.path.join(process_table.PROC, str(pid))
-    files = {}
-    with contextlib.suppress(OSError):
-        for descriptor in os.listdir(f"{proc_folder}/fd"):
-            with contextlib.suppress(OSError):
-                path = os.readlink(f"{proc_folder}/fd/{descriptor}")
-                if os.path.basename(path) in SIZES:
-                    files[os.path.basename(path)] = f"{proc_folder}/root{path}"
-    return files
+    paths = {os.path.basename(path): path for path in (process_table.descriptors(pid) or {}).values()}
+    return {name: f"{process_table.PROC}/{pid}/root{path}" for name, path in paths.items() if name in SIZES}
 
 
 def usage(pid: int, files: Mapping[str, str]) -> dict[str, int]:

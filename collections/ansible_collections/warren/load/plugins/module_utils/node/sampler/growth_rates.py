@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from ...records.figures import Figure
 from ...records.measurements.processes import MemoryGrowth
@@ -13,10 +13,6 @@ from ...records.record import NULL
 from ...stats import trends
 from .row_figures import MEGABYTE, measurement
 from .series_files import ProcessSeries
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
 
 MIN_MEMORY_WINDOW = 300.0  # seconds of data needed for a memory trend (2.5 times Go's maximum GC interval)
 MIN_COUNT_WINDOW = 90.0  # seconds of data needed for an open-file or goroutine trend (these have no GC noise)

@@ -5,8 +5,6 @@
 
 from __future__ import annotations
 
-import contextlib
-import os
 import re
 from collections import Counter
 
@@ -34,11 +32,7 @@ def count_connections(pid: int) -> int | None:
 
 def most_common(pid: int) -> FileGroup | None:
     """Return the most common name among a process's open files with its count, or None. ``*`` stands for a number."""
-    names = Counter[str]()
-    with contextlib.suppress(OSError), os.scandir(os.path.join(process_table.PROC, str(pid), "fd")) as links:
-        for link in links:
-            with contextlib.suppress(OSError):  # it was closed meanwhile
-                names[re.sub(r"\d+", "*", os.readlink(link.path))] += 1
+    names = Counter(re.sub(r"\d+", "*", target) for target in (process_table.descriptors(pid) or {}).values())
     if not names:
         return None
     name, count = names.most_common(1)[0]

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import platform
-from typing import TYPE_CHECKING
 
 from ...records.measurements.processes import Counters, HostedContainers, MetricRange, ProcessRow, SamplerRow
 from ...records.record import NULL
@@ -14,12 +13,9 @@ from ..processes.targets import Target
 from ..system import journald, process_table
 from . import counters, disk_and_network, heartbeat_errors, log_times, open_files, resource_sampling, rising_usage
 from .growth_rates import MIN_COUNT_WINDOW, MIN_MEMORY_WINDOW, count_growth, memory_growth, values_at
+from .log_lines import LogPosition
 from .row_figures import measurement, megabytes
 from .series_files import ProcessSeries, read_metric
-
-if TYPE_CHECKING:
-    from .log_lines import LogPosition
-
 
 RAFT_COMMITS = "warren_raft_commit_duration_seconds"
 # The CPU seconds that the sampler's benchmark takes on a typical host. An emulated CPU takes ten times as long.

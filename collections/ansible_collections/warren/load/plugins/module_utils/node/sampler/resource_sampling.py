@@ -23,7 +23,8 @@ import signal
 import sys
 import time
 from dataclasses import dataclass, field
-from typing import IO, TYPE_CHECKING, TypedDict
+from types import FrameType
+from typing import IO, TypedDict
 from urllib.parse import urlsplit
 
 from ...text import csv_cells
@@ -32,10 +33,6 @@ from ..processes.targets import Target, find, serves_metrics_page
 from ..state import state_folder
 from ..system import process_table
 from . import captures, data_folder, disk_and_network, heartbeat_errors, log_times, metrics_page, open_files
-
-if TYPE_CHECKING:
-    from types import FrameType
-
 
 READY = "Sampling"
 OWN = "-"
@@ -131,6 +128,10 @@ def benchmark_cpu() -> float:
         sum(number * number for number in range(BENCHMARK_ITERATIONS))
         durations.append(time.process_time() - began)
     return min(durations)
+
+
+def _metric_line(now: float, process: str, metric: str, value: object) -> str:
+    return f"{now:.2f},{csv_cells.format_cell(process)},{csv_cells.format_cell(metric)},{value}\n"
 
 
 class Sampler:
@@ -280,9 +281,7 @@ class Sampler:
         if state.file_count != counted_at:  # reading the socket tables is expensive
             count = open_files.count_connections(state.pid)
             state.connections = (count, state.file_count)
-        if count is None:
-            return ""
-        return f"{now:.2f},{csv_cells.format_cell(state.target.name)},{open_files.CONNECTIONS},{count}\n"
+        return "" if count is None else _metric_line(now, state.target.name, open_files.CONNECTIONS, count)
 
     @staticmethod
     def _disk_lines(state: TargetState, now: float) -> str:
@@ -294,10 +293,7 @@ class Sampler:
         if state.growth is None and (folder := data_folder.find(state.pid, state.data_files)):
             state.growth = data_folder.FolderGrowth(folder)
         metrics = disk_and_network.usage(state.pid, state.data_files) | (state.growth.metrics() if state.growth else {})
-        values = ((csv_cells.format_cell(name), value) for name, value in metrics.items())
-        return "".join(
-            f"{now:.2f},{csv_cells.format_cell(state.target.name)},{name},{value}\n" for name, value in values
-        )
+        return "".join(_metric_line(now, state.target.name, name, value) for name, value in metrics.items())
 
     def _record_unreadable(self, source: str, state: TargetState, records: list[str]) -> None:
         """Record the number of unparsable records, with the first one as an example."""
@@ -363,11 +359,11 @@ class Sampler:
         ]
         unavailable_line = "" if GOROUTINES in metrics else self._mark_unavailable(state, now)
         state.last_metrics = metrics
-        process, timestamps = csv_cells.format_cell(target.name), dict.fromkeys(COUNTERS, received_at)
-        return unavailable_line + "".join(
-            f"{timestamps.get(name, now):.2f},{process},{csv_cells.format_cell(name)},{value:.15g}\n"
+        lines = (
+            _metric_line(received_at if name in COUNTERS else now, target.name, name, f"{value:.15g}")
             for name, value in changed
         )
+        return unavailable_line + "".join(lines)
 
     def _parse(self, state: TargetState, text: str) -> dict[str, float]:
         """Return the metrics on a target's page. Raises ValueError if the page is not of the expected kind."""
@@ -394,7 +390,7 @@ class Sampler:
         Also clears the cached values, so that the next successful scrape is written in full.
         """
         previous, state.last_metrics = state.last_metrics, {}
-        return f"{now:.2f},{csv_cells.format_cell(state.target.name)},{GOROUTINES},\n" if GOROUTINES in previous else ""
+        return _metric_line(now, state.target.name, GOROUTINES, "") if GOROUTINES in previous else ""
 
     @staticmethod
     def _container_lines(state: TargetState, now: float, scan: containers.ContainerUsage | None) -> str:
@@ -403,16 +399,14 @@ class Sampler:
             return ""
         state.contained = True
         values = zip(CONTAINERS, (scan.count, scan.memory, scan.shims))
-        return "".join(
-            f"{now:.2f},{csv_cells.format_cell(state.target.name)},{name},{value}\n" for name, value in values
-        )
+        return "".join(_metric_line(now, state.target.name, name, value) for name, value in values)
 
     def _log_lines(self) -> str:
         """Return the metrics.csv lines for the logs that have grown or got a failed heartbeat since the last sample."""
         changes = [(name, heartbeat_errors.METRIC, log.count) for name, log in self.worker_logs.items() if log.poll()]
         changes += [(name, log_times.METRIC, log.total) for name, log in self.log_files.items() if log.poll()]
         now = time.time()
-        return "".join(f"{now:.2f},{csv_cells.format_cell(name)},{metric},{value}\n" for name, metric, value in changes)
+        return "".join(_metric_line(now, *change) for change in changes)
 
     def _contention_lines(self, now: float) -> str:
         """Return metrics.csv lines with the CPU contention counters.
@@ -431,9 +425,7 @@ class Sampler:
         """Return a metrics.csv line with a manager's CPU time, stamped with the time of the reading."""
         cpu_seconds = None if state.pid is None else process_table.cpu_clock(state.pid)
         return (
-            ""
-            if cpu_seconds is None
-            else f"{time.time():.2f},{csv_cells.format_cell(state.target.name)},{CPU_USED},{cpu_seconds:.4f}\n"
+            "" if cpu_seconds is None else _metric_line(time.time(), state.target.name, CPU_USED, f"{cpu_seconds:.4f}")
         )
 
     @staticmethod

@@ -12,7 +12,7 @@ from __future__ import annotations
 import itertools
 import time
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from ...records.measurements.processes import Retained
 from ...records.record import NULL
@@ -21,10 +21,7 @@ from ..processes.targets import Target
 from ..system import process_table
 from . import metrics_page, open_files, resource_sampling
 from .growth_rates import values_at
-from .series_files import read_metric
-
-if TYPE_CHECKING:
-    from .series_files import ProcessSeries
+from .series_files import ProcessSeries, read_metric
 
 GOROUTINES, OPEN_FILES = "goroutines", "open_files"
 # What one connection needs, and at most how much more it may need in another build. gRPC runs three goroutines for it.

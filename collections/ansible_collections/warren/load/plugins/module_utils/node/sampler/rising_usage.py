@@ -5,15 +5,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from ...records.measurements.processes import Rise
 from .row_figures import MEGABYTE
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from .series_files import ProcessSeries
+from .series_files import ProcessSeries
 
 # The minimum rise in goroutines or open files to report. A healthy manager's counts vary by less than this.
 MIN_COUNT_RISE = 20

@@ -271,7 +271,7 @@ class _ProcessSummary:
                 self._add_unsampled(target, samples, row_from_metrics(target, metrics))
                 continue
             if not target.transient and not samples.absent:
-                samples.absent = not _is_running(samples.identities[-1])
+                samples.absent = not process_table.is_running(*samples.identities[-1])
             goroutines = data.goroutines.get(target.name)
             row = row_from_samples(target, samples, metrics, window, goroutines, min_trend_seconds)
             self._add_row(target, samples, row)
@@ -451,10 +451,6 @@ def _log_location(target: Target) -> str | None:
     """Return the location of the target's log, or None. A short-lived target's log is found only if configured."""
     pid = None if target.transient else find(target)[0]
     return log_lines.find_log(target.log_file, pid, "other" if target.transient else target.kind)
-
-
-def _is_running(identity: tuple[int, str]) -> bool:
-    return process_table.start_time(identity[0]) == identity[1]
 
 
 def _empty_result(sentence: str) -> SamplerResult:

@@ -20,7 +20,7 @@ _WARREN_UNIT = re.compile(r"/([^/\n]*warren[^/\n]*\.service)$", re.MULTILINE)
 
 def stderr_file(pid: int | None, log: str) -> str:
     """Return the file that a process's stderr is redirected to, or "" if there is none or it is ``log``."""
-    path = _descriptor_target(pid, 2)
+    path = process_table.descriptor(pid, 2)
     return path if os.path.isfile(path) and path != os.path.realpath(log) else ""
 
 
@@ -47,7 +47,7 @@ def _destination(pid: int | None, log: str) -> tuple[str, str]:
     """Return ``(kind, location)`` of a worker's output, such as ``("file", path)``. The location may be ""."""
     if log:
         return "journal" if log.startswith(journald.PREFIX) else "file", log.removeprefix(journald.PREFIX)
-    stdout, cgroups = _descriptor_target(pid, 1), process_table.read_text(f"{process_table.PROC}/{pid}/cgroup")
+    stdout, cgroups = process_table.descriptor(pid, 1), process_table.read_text(f"{process_table.PROC}/{pid}/cgroup")
     container = _DOCKER.search(cgroups)
     if container and cgroups != process_table.read_text(f"{process_table.PROC}/self/cgroup"):
         return "docker", container[1]
@@ -58,10 +58,3 @@ def _destination(pid: int | None, log: str) -> tuple[str, str]:
     # Unlike its open files, a process's unit is visible to every user.
     unit = None if stdout.startswith("/") else _WARREN_UNIT.search(cgroups)
     return ("journal", unit[1]) if unit else ("unknown", "")
-
-
-def _descriptor_target(pid: int | None, descriptor: int) -> str:
-    try:
-        return os.readlink(f"{process_table.PROC}/{pid}/fd/{descriptor}")
-    except OSError:
-        return ""

@@ -20,14 +20,12 @@ import re
 import shlex
 import shutil
 import stat
+from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import IO, TYPE_CHECKING
+from typing import IO
 
 from ...files import replacing
 from . import unmarked_state
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 MARKER = ".warren-load"
 MARKER_TEXT = "warren.load made this folder, and removes it with all that is in it.\n"

@@ -13,10 +13,7 @@ import base64
 import json
 import os
 import re
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator
 
 PID_KEYS = {"name", "pid", "start_time", "argv_sha256", "labels"}
 LOCK_KEYS = {"cluster", "run_id", "owner", "pid", "pid_start", "host", "since", "expires"}

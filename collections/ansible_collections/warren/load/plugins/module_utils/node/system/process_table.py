@@ -369,9 +369,10 @@ def tcp_sockets(pid: int) -> tuple[list[Socket], bool]:
     If the process's open files cannot be read, ``exact`` is False, and ``sockets`` are all those that its user has in
     its network namespace.
     """
-    sockets, open_links = _read_sockets(str(pid)), _open_links(pid)
-    if open_links is not None:
-        return [sock for sock in sockets if sock.link in open_links], True
+    sockets, links = _read_sockets(str(pid)), descriptors(pid)
+    if links is not None:
+        own = set(links.values())
+        return [sock for sock in sockets if sock.link in own], True
     uids = user_ids(pid)
     return [sock for sock in sockets if sock.user_id in uids], False
 
@@ -410,28 +411,34 @@ def _inode(path: str) -> tuple[int, int] | None:
 
 def socket_inodes(pid: int) -> list[int]:
     """Return the inodes of a process's sockets; empty if they cannot be read."""
-    return sorted(int(link[8:-1]) for link in _open_links(pid) or () if link.startswith("socket:["))
+    return sorted(int(link[8:-1]) for link in set((descriptors(pid) or {}).values()) if link.startswith("socket:["))
 
 
 def _has_socket(pid: int, sockets: set[str]) -> bool | None:
     """Return whether a process has one of the sockets, given as links; None if its open files cannot be read."""
-    links = _open_links(pid)
-    return None if links is None else not links.isdisjoint(sockets)
+    links = descriptors(pid)
+    return None if links is None else not sockets.isdisjoint(links.values())
 
 
-def _open_links(pid: int) -> set[str] | None:
-    """Return the targets of the links in /proc/PID/fd, or None if they cannot be read."""
+def descriptors(pid: int) -> dict[str, str] | None:
+    """Return the target of each link in /proc/PID/fd, by the link's path, or None if they cannot be read."""
     folder = os.path.join(PROC, str(pid), "fd")
     try:
-        links = {_readlink(os.path.join(folder, name)) for name in os.listdir(folder)}
+        links = [os.path.join(folder, name) for name in os.listdir(folder)]
     except OSError:
         return None
-    return None if links == {""} else links  # root without CAP_SYS_PTRACE may list the links, but not read them
+    targets = {link: target for link in links if (target := _readlink(link))}
+    return None if links and not targets else targets  # root without CAP_SYS_PTRACE may list links, but not read them
+
+
+def descriptor(pid: int | None, number: int) -> str:
+    """Return the target of one of a process's descriptors, or "" if it cannot be read."""
+    return _readlink(os.path.join(PROC, str(pid), "fd", str(number)))
 
 
 def output_file(pid: int) -> str | None:
     """Return the path of the regular file that is the process's stdout, or None if it is not a file or is unknown."""
-    path = _readlink(os.path.join(PROC, str(pid), "fd", "1"))
+    path = descriptor(pid, 1)
     return path if path and os.path.isfile(path) and not path.startswith(("/dev/", "/proc/")) else None
 
 

@@ -13,12 +13,13 @@ import dataclasses
 import typing as t
 
 from ....module_utils.api.known_defects import FORGOTTEN_CONTAINERS, PLACEMENT, RECORDS
+from ....module_utils.node.inspection.diagnostics import LogSymptom, ProcessState
 from ....module_utils.node.system import journald
 from ....module_utils.text.host_trouble import Trouble, by_reason
 from ....module_utils.text.units import pluralize, truncate_list
 from ...display.host_names import folded
 from ...settings.follow_up import advise
-from .diagnosis_input import ClusterStatus, HostEvidence, ProcessStatus, SymptomMatch
+from .diagnosis_input import ClusterStatus, HostEvidence
 
 BUSY_CPU_PERCENT = 90.0  # a manager that uses at least this percentage of a core may be the bottleneck
 MIN_FREE_DISK_BYTES = 1 << 30  # bytes below which a disk counts as full
@@ -56,7 +57,7 @@ class ClusterSnapshot:
     ours: bool = True  # whether these playbooks start and stop the cluster
     embedded: bool = False  # whether it is the sandbox
 
-    def expected_processes(self, kind: str = "") -> t.Iterator[tuple[str, ProcessStatus]]:
+    def expected_processes(self, kind: str = "") -> t.Iterator[tuple[str, ProcessState]]:
         """Yield (host, process) for every expected process, or only for those of the given kind."""
         for host, evidence in self.hosts.items():
             for row in evidence.get("processes", []):
@@ -68,7 +69,7 @@ class ClusterSnapshot:
         rows = (row for host, row in self.expected_processes() if name in (host, row["name"]))
         return [row["node_id"] for row in rows if row.get("containerd")] or [name]
 
-    def symptom_matches(self, name: str, kind: str = "") -> list[tuple[str, SymptomMatch]]:
+    def symptom_matches(self, name: str, kind: str = "") -> list[tuple[str, LogSymptom]]:
         """Return (process name, matching lines) for each log that shows the named symptom."""
         return [
             (row["name"], row["signs"][name])
@@ -122,7 +123,7 @@ def _grouped_finding(
     )
 
 
-def _exit_evidence(row: ProcessStatus) -> str:
+def _exit_evidence(row: ProcessState) -> str:
     """Return the last log lines of a process that has exited, or else the reason why it was not found."""
     last_lines = " / ".join(row.get("last_words") or [])
     return (
@@ -132,7 +133,7 @@ def _exit_evidence(row: ProcessStatus) -> str:
     )
 
 
-def _format_symptom(sign: SymptomMatch) -> str:
+def _format_symptom(sign: LogSymptom) -> str:
     """Format the last log line that shows a symptom, with its age."""
     age = "age unknown" if sign.get("age") is None else f"at least {sign['age']:.0f} s ago"
     return f"{sign['last']} ({age})"
@@ -473,7 +474,7 @@ def _count_text(ended_ages: dict[str, float]) -> str:
 def check_container_records(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticFinding]:
     """Check that containerd on each worker host reports the same containers as Warren's records."""
     nodes = {node["name"]: node for node in snapshot.cluster.get("node_list", [])}
-    listings = {host: evidence["containers"] for host, evidence in snapshot.hosts.items() if evidence.get("containers")}
+    listings = {host: counts for host, evidence in snapshot.hosts.items() if (counts := evidence.get("containers"))}
     yield from _grouped_finding(
         "containerd",
         {host: f"{containers['silent']}." for host, containers in listings.items() if containers.get("silent")},

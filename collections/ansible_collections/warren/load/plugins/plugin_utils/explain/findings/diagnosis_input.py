@@ -7,52 +7,14 @@ from __future__ import annotations
 
 import typing as t
 
-
-class SymptomMatch(t.TypedDict):
-    """The lines of a log that match a known symptom."""
-
-    count: int
-    last: str
-    age: t.NotRequired[float | None]  # the age of the last line, in seconds
+from ....module_utils.node.inspection.diagnostics import HostState
 
 
-class ProcessStatus(t.TypedDict, total=False):
-    """The status of a Warren process that is expected to run on a host."""
-
-    name: str
-    kind: str
-    pid: int | None
-    node_id: str
-    containerd: str  # the socket through which the process runs containers
-    why: str  # why the process was not found
-    rss: int | None
-    cpu_share: float | None
-    page: str  # the error message if the process's metrics or profiling page could not be fetched
-    log_file: str | None
-    last_words: list[str]  # the last lines of the process's log
-    signs: dict[str, SymptomMatch]
-
-
-class HostContainers(t.TypedDict, total=False):
-    """The containers that containerd reports on a host, or the error if it could not be queried."""
-
-    running: int
-    stopped: int
-    silent: str
-    unreadable: str
-
-
-class HostEvidence(t.TypedDict, total=False):
+class HostEvidence(HostState, total=False):
     """The state of a host. If it could not be reached or read, it has only ``error`` and ``reached``."""
 
     error: str
     reached: bool
-    processes: list[ProcessStatus]
-    disk_free: int | None
-    disk_used: float
-    ports: dict[str, str]
-    containerd: bool
-    containers: HostContainers
 
 
 class NodeStatus(t.TypedDict):

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import bisect
 import math
-import typing as t
+from collections.abc import Iterable, Sequence
 
 from ....module_utils.api.schema import METHODS
 from ....module_utils.api.timers import HEARTBEAT
@@ -20,10 +20,6 @@ from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.shapes import load
 from ....module_utils.records.step import StepRecord
 from .process_figures import worker_rows
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
 
 STEADY_PHASES = ("latency", "hold")
 COMMITS_PER_CONTAINER = 6  # at most: its creation, its states, the mark for shutdown, and its removal

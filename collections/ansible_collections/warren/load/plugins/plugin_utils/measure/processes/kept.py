@@ -9,6 +9,7 @@ node/sampler/retention.py says what counts as a leak. Managers with an embedded 
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterator
 
 from ....module_utils.node.sampler.retention import GOROUTINES, OPEN_FILES
 from ....module_utils.records.figures import Figure
@@ -16,10 +17,6 @@ from ....module_utils.records.measurements.processes import ProcessRow, Retained
 from ....module_utils.records.measurements.resources import Kept
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.record import ABSENT
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator
-
 
 UNITS = {GOROUTINES: "goroutines", OPEN_FILES: "files"}
 NOUNS = {GOROUTINES: "goroutines", OPEN_FILES: "open files"}

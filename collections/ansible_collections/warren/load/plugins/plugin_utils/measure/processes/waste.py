@@ -13,6 +13,7 @@ import bisect
 import itertools
 import statistics
 import typing as t
+from collections.abc import Collection, Iterable, Iterator
 
 from ....module_utils.api.known_defects import HEARTBEATS
 from ....module_utils.api.timers import HEARTBEAT
@@ -24,9 +25,6 @@ from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.record import ABSENT
 from ....module_utils.stats.summaries import number
 from .heartbeat_commits import COMMITS_PER_CONTAINER, commits_at
-
-if t.TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator
 
 Series = list[tuple[float, float]]
 KB, MB = 1 << 10, 1 << 20
