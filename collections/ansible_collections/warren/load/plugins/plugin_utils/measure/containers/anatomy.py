@@ -16,7 +16,7 @@ import typing as t
 
 from ....module_utils.api.timers import HEARTBEAT, WORKER_POLL
 from ....module_utils.records.measurements.tree import Measurements
-from ...results.model import AnatomyRow, Environment, RunInfo
+from ...results.model import AnatomyRow, Environment, RunDescription
 from ..clocks import Clocks
 from ..rounds import in_rounds
 
@@ -34,7 +34,7 @@ MEANING = {
 }
 
 
-def anatomy(measurements: Measurements, run: RunInfo, environment: Environment) -> list[AnatomyRow]:
+def anatomy(measurements: Measurements, run: RunDescription, environment: Environment) -> list[AnatomyRow]:
     """Return the mean duration in seconds of each stage between a create call and a running container.
 
     Return [] if the run never waited for its containers, or did so in several rounds.
