@@ -16,7 +16,6 @@ from collections.abc import Collection, Mapping
 from ..system import journald
 from .heartbeat_errors import JOURNAL_ENTRY
 from .log_lines import COLOURS, ERROR, LevelCounts, LogPosition, format_line
-from .series_files import read_metric
 
 METRIC = "log_bytes"
 
@@ -38,13 +37,13 @@ class Growth:
         return self.total > before
 
 
-def of_first_errors(counts: LevelCounts, begin: LogPosition, metrics_file: str, process: str) -> dict[str, float]:
+def of_first_errors(counts: LevelCounts, begin: LogPosition, sizes: Mapping[float, float | None]) -> dict[str, float]:
     """Return the Unix time of each group's first line, by that line, as far as it is known."""
     if not counts.first_ends:
         return {}
     if begin.path.startswith(journald.PREFIX):
         return in_journal(counts.first_ends, begin)
-    return in_file(counts.first_ends, read_metric(metrics_file, METRIC).get(process, {}))
+    return in_file(counts.first_ends, sizes)
 
 
 def in_file(ends: Mapping[str, int], sizes: Mapping[float, float | None]) -> dict[str, float]:

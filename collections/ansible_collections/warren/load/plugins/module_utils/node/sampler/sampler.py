@@ -346,7 +346,8 @@ def _add_log(row: ProcessRow, data: _SamplerData, target: Target) -> log_lines.L
         row.log = NULL
         return None
     log = counts.row()
-    times = log_times.of_first_errors(counts, log_start, data.metrics_file, target.name)
+    sizes = read_metric(data.metrics_file, log_times.METRIC) if counts.first_ends else {}
+    times = log_times.of_first_errors(counts, log_start, sizes.get(target.name, {}))
     for group in log.error_groups:
         group.at = times.get(group.first)
     if row.ended:
