@@ -235,18 +235,26 @@ def test_a_change_of_leader_excuses_a_call_without_an_answer(clean_up, error, su
 
 
 @pytest.mark.parametrize(
-    ("seconds", "wait", "seen", "verdict"),
+    ("seconds", "answer_time", "wait", "seen", "verdict"),
     [
-        (10, 0.0, {}, "fail"),
-        (10, 0.9, {}, "invalid"),
-        (0, 0.9, {}, "fail"),
-        (10, 0.0, {"fault_target": "manager"}, "pass"),
+        (10, 2, 0.0, {}, "fail"),
+        (10, 2, 0.9, {}, "invalid"),
+        (10, 0, 0.9, {}, "fail"),
+        (0, 2, 0.9, {}, "fail"),
+        (10, 0, 0.0, {"fault_target": "manager"}, "pass"),
     ],
-    ids=["idle host", "starved manager", "an error at once", "after a fault"],
+    ids=["idle host", "starved manager", "a hang among fast calls", "an error at once", "after a fault"],
 )
-def test_the_verdict_on_a_timeout(clean_up, seconds, wait, seen, verdict):
+def test_the_verdict_on_a_timeout(clean_up, seconds, answer_time, wait, seen, verdict):
+    class Slow(TimingOut):
+        async def answer(self, manager, method, request):
+            if method == self.method and self.calls == 2:
+                self.calls += 1
+                await asyncio.sleep(answer_time)
+            return await super().answer(manager, method, request)
+
     began = time.time() - 5
-    found, _problems = clean_up(TimingOut("UpdateService", ENQUEUE, seconds), _read_back=12)
+    found, _problems = clean_up(Slow("UpdateService", ENQUEUE, seconds), _read_back=12)
     waits = " ".join(f"{began + second}:{1000 * wait * second}" for second in range(60))
     resources = {"managers": [{"name": "m1", "host": "m1", "cpu_wait": waits}]}
     measurements = fold([], {"cleanup": {"rpcs": found["rpcs"]}}, {}, observations_of(**seen))["measurements"]
