@@ -28,7 +28,8 @@ description:
     other programs used. The key C(starved) of a measurement is the share of the measured value that could be due to
     this wait for a CPU. Calls that Warren refused always count as failures.
   - If managers or hollow workers were short of CPU during a phase, the phase has the measurement C(cpu_shortage). If
-    such a phase did not finish its work, the objectives that depend on the unfinished work are V(invalid).
+    such a phase did not finish its work, the objectives that depend on the unfinished work are V(invalid). Calls that
+    timed out are V(invalid) only if answered calls were slow too.
   - The module measures nothing and sends nothing. A failed objective does not fail the task; check RV(green).
 extends_documentation_fragment:
   - warren.load.attributes

@@ -11,6 +11,8 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.plugin_utils.measure import bed_failures
 from ansible_collections.warren.load.tests.support import cgroup_v2, container_worlds, netns
 from ansible_collections.warren.load.tests.support.plays import ROOT
@@ -45,7 +47,8 @@ def test_a_container_gets_its_limits_and_we_read_them(seen):
 
 def test_without_controllers_a_failure_on_limits_is_the_machine_s(seen):
     found = seen["without controllers"]
-    measurements = {"failed_starts": {"is_cause": True, "reasons": [{"text": found["error"]}]}}
+    reason = {"text": found["error"], "count": 1, "processes": []}
+    measurements = load(Measurements, {"failed_starts": {"is_cause": True, "reasons": [reason]}})
     assert found["missing"] == ["cpu", "memory"]
     assert bed_failures.unapplied_limits(measurements, [{"name": "worker-1", "_missing_controllers": found["missing"]}])
 

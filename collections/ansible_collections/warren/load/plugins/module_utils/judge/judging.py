@@ -26,36 +26,13 @@ The verdict is ``pass`` if the whole interval is on the good side of the limit, 
 and otherwise ``inconclusive``. An unknown bound is assumed to be on the bad side. For example, if the run timed out
 while waiting for an event, the duration is only a lower bound (``at_least``), and its upper bound is unknown.
 
-If a tail percentile has too few samples for an upper bound, the largest sample is judged instead and is labelled
-``max``. If that sample exceeds the limit, the objective cannot pass. It is ``inconclusive`` if the estimated
-percentile is within the limit, and can otherwise fail.
-
-Latency is computed from the answered calls only. If the unanswered calls could push it over the limit, the objective
-is ``not judged``, and the run is not green (the playbook fails).
-
-The load generator's own delay can only make a value worse. An objective's ``best`` key selects the value without that
-delay. If that value also violates the limit, the objective fails, however busy the generator was. The objective is
-``invalid`` only if the delay could have changed the verdict, or if it passed under less load than planned.
-
-Managers, too, can be delayed: by other programs on their host, and by CPU steal time. A manager that waited for a CPU
-for a third of the time could have answered in two thirds of the time. If a failing objective would not fail after
-this correction, it is ``invalid``. The correction uses the CPU wait during the measurement (``starved``) if known,
-else the run's average. It does not apply to refused calls or wrong replies. If managers or hollow workers were
-starved of CPU during a phase (``cpu_shortage``), objectives about work that the phase left unfinished are
-``invalid``.
+validity.py and blame.py decide whether the generator, a busy host or a broken test bed makes a miss ``invalid``.
 
 A measurement marked ``complete: false`` can fail but not pass; its ``coverage`` says what was measured. An objective
 is ``not judged`` if its value is missing or impossible. The run is then not green if the objective is mandatory,
 either always (``required``) or for this run (``promised``). An objective is also ``not judged`` if its measurement
 says why no limit applies (``unjudged``). That keeps the run from being green only if the objective is ``required``.
 plugin_utils/run/end/verdict.py adds what only a whole run has, such as the verdicts that its plan lists.
-
-An objective with the key ``each`` is judged separately for each measured RPC, so that a fast read cannot hide a slow
-write.
-
-An objective with the key ``size`` gives a lower bound on the cluster's capacity in nodes, services or containers. It is
-not judged if any other objective was missed or undecided. Nor is it judged if the tested size is below the limit,
-because larger sizes were not tested.
 """
 
 from __future__ import annotations
@@ -69,13 +46,7 @@ from ..records import defaults
 from ..text.units import quantity, truncate_list
 from . import per_step
 from .conclusion import conclude
-from .limits import (
-    DECIDING_LIMIT,
-    LEVELS,
-    LimitCheck,
-    deciding_limit_text,
-    failing_level,
-)
+from .limits import DECIDING_LIMIT, LEVELS, LimitCheck, deciding_limit_text, failing_level
 from .measured import (
     Measured,
     basis_of,

@@ -62,6 +62,7 @@ def why_invalid(
     """Return a message if the test setup, rather than Warren, may have caused ``verdict``. Otherwise return "".
 
     The load generator may have added delay or sent less load than planned, or a host may have been short of CPU.
+    Both can only make a value worse, so a value that also misses its limit without them fails.
     """
     lag = _generator_reason(row, measurements, audit, check, measured, verdict)
     if verdict == "pass" and not (lag or check.fails(measured.value)):

@@ -15,9 +15,8 @@ from ...module_utils.judge.cause_evidence import Miss
 from ...module_utils.node.faults.fault_kinds import FATAL
 from ...module_utils.node.state.state_folder import FULL_MB
 from ...module_utils.records.audit import BedFailure
-from ...module_utils.records.measurement import texts_at
 from ...module_utils.records.measurements.tree import Measurements
-from ...module_utils.records.shapes import load
+from ...module_utils.records.run_containers import RunContainers
 from ...module_utils.records.step import StepRecord
 from ...module_utils.text.units import all_of, truncate_list
 from ..results import node_logs
@@ -32,31 +31,25 @@ class LostHost(t.TypedDict):
     workers: list[str]
 
 
-def reported_failure(records: Iterable[Mapping[str, object]]) -> BedFailure:
+def reported_failure(records: Iterable[StepRecord]) -> BedFailure:
     """Return the failure of the test bed that a phase saw itself. It is empty if there was none."""
-    return next(filter(None, (load(StepRecord, record).audit.test_bed for record in records)), BedFailure())
+    return next(filter(None, (record.audit.test_bed for record in records)), BedFailure())
 
 
 def find_failure(
-    measured: Mapping[str, object],
-    records: Iterable[Mapping[str, object]],
-    generator: str = "",
-    host_failure: BedFailure | None = None,
+    measurements: Measurements, records: Iterable[StepRecord], generator: str = "", lost: BedFailure | None = None
 ) -> BedFailure:
-    """Return how the test bed broke, which is empty if it did not. ``host_failure`` is the result of lost_hosts()."""
-    measurements = load(Measurements, measured)
-    disk_failure = _full_disk(
-        measurements, [load(StepRecord, record) for record in records], generator or "the generator"
-    )
+    """Return how the test bed broke, which is empty if it did not. ``lost`` is the result of lost_hosts()."""
+    disk_failure = _full_disk(measurements, records, generator or "the generator")
     # A start-up crash may fail no objective, so reporting an unrelated failure would hide it behind `invalid`.
     crash = Miss("", "crash", nodes=frozenset(crash.node for crash in measurements.start_crashes))
     if crash.nodes and not blame.is_of_test_bed(crash, blame.facts_of(disk_failure, crash)):
         return BedFailure()
-    failures = list(filter(None, (_exited_process(measurements), host_failure, disk_failure))) or [BedFailure()]
+    failures = list(filter(None, (_exited_process(measurements), lost, disk_failure))) or [BedFailure()]
     return functools.reduce(lambda later, failure: failure | BedFailure(also=later), failures)
 
 
-def lost_hosts(hosts: Sequence[LostHost], workers: Iterable[str], containers: Mapping[str, object]) -> BedFailure:
+def lost_hosts(hosts: Sequence[LostHost], workers: Iterable[str], containers: RunContainers) -> BedFailure:
     """Return the failure of the test bed for lost hosts, which is empty if there are none.
 
     ``workers`` were ready at the start. ``containers`` is the cleanup's history of the run's containers.
@@ -65,7 +58,7 @@ def lost_hosts(hosts: Sequence[LostHost], workers: Iterable[str], containers: Ma
         return BedFailure()
     lost_managers = {node for host in hosts for node in host["managers"]}
     lost_workers = {node for host in hosts for node in host["workers"]}
-    used_nodes = texts_at(containers, "nodes") if "nodes" in containers else lost_workers
+    used_nodes = containers.nodes if "nodes" in containers else lost_workers
     names = truncate_list([host["name"] for host in hosts], 2)
     return BedFailure(
         kind=blame.LOST_HOST,
@@ -78,11 +71,11 @@ def lost_hosts(hosts: Sequence[LostHost], workers: Iterable[str], containers: Ma
     )
 
 
-def unapplied_limits(measured: Mapping[str, object], worker_hosts: Iterable[Mapping[str, object]]) -> BedFailure:
+def unapplied_limits(measurements: Measurements, worker_hosts: Iterable[Mapping[str, object]]) -> BedFailure:
     """Return the failure of the test bed if containers did not start for lack of a cgroup controller."""
-    starts = load(Measurements, measured).failed_starts
+    starts = measurements.failed_starts
     for host in worker_hosts if starts.reasons and starts.is_cause else ():
-        missing = texts_at(host, "_missing_controllers")
+        missing = t.cast("Sequence[str]", host.get("_missing_controllers") or ())
         if all("cgroup" in reason.text and any(name in reason.text for name in missing) for reason in starts.reasons):
             return BedFailure(
                 kind=blame.NO_LIMITS,

@@ -15,7 +15,9 @@ import re
 import typing as t
 from collections.abc import Iterable, Mapping
 
-from ...module_utils.records.measurement import Value, read, rows_at, text_at, tree_at
+from ...module_utils.records.measurement import Value, read
+from ...module_utils.records.sampling import HostReply
+from ...module_utils.records.shapes import load
 from ..results.model import Environment, Measurements
 
 Row = Mapping[str, object]
@@ -96,12 +98,12 @@ class Clocks:
 
         Its rows record the ``clock_correction``, because the files that they describe keep the host's times.
         """
-        correction = self.offsets.get(text_at(result, "item.host"), Offset()).correction
+        correction = self.offsets.get(load(HostReply, result).item.host, Offset()).correction
         converted = dict(result)
         if correction:
             for path in TIME_PATHS:
-                converted = tree_at(_subtract(converted, path.split("."), correction))
-            if rows := rows_at(converted, "rows"):
+                converted = t.cast("dict[str, object]", _subtract(converted, path.split("."), correction))
+            if rows := t.cast("list[Row] | None", converted.get("rows")):
                 converted["rows"] = [{**row, "clock_correction": round(correction, 3)} for row in rows]
         return converted
 

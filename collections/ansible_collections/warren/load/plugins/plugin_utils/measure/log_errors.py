@@ -9,18 +9,10 @@ import typing as t
 
 from ...module_utils.api import known_defects as known
 from ...module_utils.node.sampler import error_kinds as kinds
-from ...module_utils.records.measurements.containers import KillContainersResult
-from ...module_utils.records.measurements.processes import (
-    ErrorGroup,
-    ProcessLog,
-    ProcessRow,
-)
-from ...module_utils.records.measurements.resources import (
-    Resources,
-)
+from ...module_utils.records.measurements.processes import ErrorGroup, ProcessLog, ProcessRow
+from ...module_utils.records.measurements.resources import Resources
 from ...module_utils.records.measurements.tree import Measurements
 from ...module_utils.records.record import ABSENT
-from ...module_utils.records.shapes import load
 from .containers.kill_steps import kills
 
 if t.TYPE_CHECKING:
@@ -48,7 +40,6 @@ def attributed(measurements: Measurements, fixed: Collection[str]) -> Resources:
 
     A defect explains nothing if it is listed as fixed, or the run found it absent.
     """
-    measurements = load(Measurements, measurements)
     steps = list(_steps(measurements))
     absent = {defect for defect, row in measurements.defects.items() if row.state == known.ABSENT}
     defect_by_kind = {kind: defect for kind, defect in _DEFECT_BY_KIND.items() if defect not in {*fixed, *absent}}
@@ -67,7 +58,6 @@ def attributed(measurements: Measurements, fixed: Collection[str]) -> Resources:
 
 def groups(row: ProcessRow) -> Sequence[ErrorGroup]:
     """Return the groups of a process's errors, in the order of their first lines."""
-    row = load(ProcessRow, row)
     return row.log.error_groups or [ErrorGroup(kind="", count=row.log.error, first=row.log.first_error or "")]
 
 
@@ -86,7 +76,6 @@ def unexplained(sampled: Sequence[ErrorGroup], measurements: Measurements) -> li
 
 def _steps(measurements: Measurements) -> Iterator[_Step]:
     for key, step in kills(measurements).items():
-        step = load(KillContainersResult, step)
         victims = {end.id for end in step.ends} | {container.id for container in step.missing}
         yield _Step(key, (kinds.EXITED,), victims)
     # The step also removes its containers from containerd.

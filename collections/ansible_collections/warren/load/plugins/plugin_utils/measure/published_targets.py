@@ -12,13 +12,8 @@ from collections.abc import Mapping, Sequence
 from ...module_utils.records.figures import Figure
 from ...module_utils.records.measurement import require, text_at
 from ...module_utils.records.measurements.calls import ThroughputResult
-from ...module_utils.records.measurements.processes import (
-    MetricRange,
-    ProcessRow,
-)
-from ...module_utils.records.measurements.resources import (
-    Published,
-)
+from ...module_utils.records.measurements.processes import MetricRange, ProcessRow
+from ...module_utils.records.measurements.resources import Published
 from ...module_utils.records.measurements.services import AwaitResult
 from ...module_utils.records.measurements.tree import Measurements
 from ...module_utils.records.record import ABSENT
@@ -30,7 +25,6 @@ _RAFT_APPLY, _RECONCILIATION = "warren_raft_apply_duration_seconds", "warren_rec
 
 def published_target_metrics(measurements: Measurements) -> Published:
     """Return the metrics to compare with Warren's published targets. Those that the run did not measure are omitted."""
-    measurements = Measurements(**measurements)  # type: ignore[arg-type]
     resources, managers = measurements.resources, measurements.resources.managers
     steps = [load(ThroughputResult, step) for step in measurements.steps.values() if text_at(step, "limit.of")]
     rates = [_request_rate(search) for search in (measurements.throughput, *steps)]

@@ -15,10 +15,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 
 from ...module_utils.records.figures import Figure, Spread
-from ...module_utils.records.measurement import (
-    require,
-    value_of,
-)
+from ...module_utils.records.measurement import require, value_of
 from ...module_utils.records.measurements.calls import Reads
 from ...module_utils.records.measurements.services import AwaitResult, CreateResult, Fates, Scheduler, SettleResult
 from ...module_utils.records.record import ABSENT

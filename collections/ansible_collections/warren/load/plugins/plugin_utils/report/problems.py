@@ -117,6 +117,7 @@ class _Unsorted:
 
     def __init__(self, document: Results, findings: list[Finding]) -> None:
         self._document, self._findings = document, findings
+        self._table = causes.Causes(document["measurements"])
         self._leading_objective = leading_objective(document["measurements"])
         self._rows = [
             row for row in document["judgement"]["objectives"] if row["verdict"] not in ("pass", "not judged")
@@ -203,11 +204,10 @@ class _Unsorted:
             )
         )
         findings = self._take(lambda finding: finding.id.startswith(causes.shown_by(names))) + findings
-        table = causes.Causes(self._document["measurements"])
         findings += self._take(
             lambda finding: (
                 finding.phase
-                and any(table.explains(f"defect {name}", causes.failed_phase(finding.phase)) for name in names)
+                and any(self._table.explains(f"defect {name}", causes.failed_phase(finding.phase)) for name in names)
             )
         )
         return CauseGroup("fail", [*defect_rows, *rows], self._with_start_phases(findings))
@@ -218,9 +218,8 @@ class _Unsorted:
 
     def _with_start_phases(self, findings: list[Finding]) -> list[Finding]:
         crashed = any(finding.id == start_crashes.FINDING for finding in findings)
-        table = causes.Causes(self._document["measurements"])
         return findings + self._take(
-            lambda finding: crashed and table.explains(START_CRASH, causes.failed_phase(finding.phase))
+            lambda finding: crashed and self._table.explains(START_CRASH, causes.failed_phase(finding.phase))
         )
 
     def _failures(self) -> list[CauseGroup]:

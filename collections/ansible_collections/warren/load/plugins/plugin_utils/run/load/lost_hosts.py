@@ -9,14 +9,15 @@ A host is lost if its sampler was started, and if neither Ansible nor Warren rea
 from __future__ import annotations
 
 import re
-import typing as t
 from collections.abc import Iterator
 
 from ....module_utils.api.timers import HEARTBEAT
 from ....module_utils.judge import blame
 from ....module_utils.judge.blame import Fact
-from ....module_utils.records.host_report import HostFacts, memory_for_containers
-from ....module_utils.records.measurement import rows_at, text_at, texts_at, tree_at, value_at
+from ....module_utils.records.host_report import memory_for_containers
+from ....module_utils.records.measurements.services import AwaitResult
+from ....module_utils.records.sampling import FootprintResult, HostReply
+from ....module_utils.records.shapes import load
 from ....module_utils.text.host_trouble import TEMPORARY_FOLDER_ADVICE, by_reason
 from ...display.host_names import folded
 from ...measure.bed_failures import LostHost
@@ -33,7 +34,7 @@ _STALLED = re.compile(r"timed out during banner exchange Connection to (?!UNKNOW
 
 def announce(run: Run, host: StageHost, step_id: str, status: Result) -> None:
     """Print the workers that a step's ``status`` lists as down, once each. They must have been ready at the start."""
-    if not (down := set(texts_at(status, "down")).difference(run.state.nodes_down)):
+    if not (down := set(status.get("down") or ()).difference(run.state.nodes_down)):
         return
     run.state.nodes_down = [*run.state.nodes_down, *down]
     if names := [name for name in run.state.preflight.get("workers_ready", ()) if name in down]:
@@ -57,9 +58,9 @@ def _unreachable(run: Run) -> Iterator[LostHost]:
         if not trouble.unreachable or trouble.cause == TEMPORARY_FOLDER_ADVICE:
             continue
         for name in trouble.hosts:
-            processes = rows_at(results[name], "item.processes")
-            managers = [text_at(process, "name") for process in processes if process["kind"] == "manager"]
-            nodes = {name, *(text_at(process, "name") for process in processes)}
+            processes = load(HostReply, results[name]).item.processes
+            managers = [process.name for process in processes if process.kind == "manager"]
+            nodes = {name, *(process.name for process in processes)}
             nodes.update(node for node, place in run.nodes.hosts.items() if place == name)
             nodes.update(_hollow_workers(run, name))
             workers = [node for node in run.state.preflight.get("workers_ready", ()) if node in nodes]
@@ -90,17 +91,18 @@ def _was_exhausted(run: Run, host: str, real_workers: set[str]) -> bool:
 
     The samples are gone with the host, so this rests on what the steps reported: placements and footprints.
     """
-    facts = tree_at(run.state.inspected.get(host, {}), "host")
-    free_mb, container_mb = memory_for_containers(t.cast(HostFacts, facts)), run.settings["container_memory"]
+    facts, container_mb = run.state.inspected.get(host, {}).get("host"), run.settings["container_memory"]
+    free_mb = memory_for_containers(facts) if facts else None
     used_mb = []
-    for record in run.state.records.values():
-        placement = tree_at(record, "measurements.placement")
-        used_mb.append(container_mb * sum(value_at(placement.get(node)) or 0 for node in real_workers))
-        for footprint in rows_at(record, "measurements.hosts"):
-            if text_at(footprint, "item.host") == host:
-                rows = [row for row in rows_at(footprint, "rows") if row["kind"] != "other"]
-                private_mb = sum(value_at(row, "private") or 0 for row in rows) / 2**20
-                used_mb.append(private_mb + container_mb * sum(value_at(row, "containers") or 0 for row in rows))
+    for step in run.schedule.steps:
+        measured = run.state.records.get(step["key"], {}).get("measurements") or {}
+        if step["phase"] == "await":
+            placement = load(AwaitResult, measured).placement
+            used_mb.append(container_mb * sum(placement.get(node, 0) for node in real_workers))
+        elif step["phase"] == "footprint":
+            replies = (reply for reply in load(FootprintResult, measured).hosts if reply.item.host == host)
+            rows = [row for reply in replies for row in reply.rows if row.kind != "other"]
+            used_mb.append(sum((row.private or 0) / 2**20 + container_mb * (row.containers or 0) for row in rows))
     return free_mb is not None and max(used_mb, default=0) > EXHAUSTED * free_mb
 
 

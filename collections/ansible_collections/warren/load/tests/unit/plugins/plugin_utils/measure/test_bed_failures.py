@@ -9,6 +9,9 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.judge import judging, rows
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
+from ansible_collections.warren.load.plugins.module_utils.records.step import StepRecord
 from ansible_collections.warren.load.plugins.plugin_utils.measure.bed_failures import find_failure, unapplied_limits
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
@@ -28,7 +31,7 @@ def judged(options, resources):
     """Return the verdict and the summary of a run with wrong replies, in which the test bed had ``resources``."""
     measured = options["measurements"]
     measured["replies"] = {"wrong": 7, "checked": 100, "answered": 100}
-    audit = options["audit"] | {"test_bed": find_failure({"resources": resources}, [])}
+    audit = options["audit"] | {"test_bed": find_failure(load(Measurements, {"resources": resources}), [])}
     judgement = judging.judge(measured, audit, rows.load_rows(objectives()), scale="small", marks=["hollow"])
     document = assemble(options | {"audit": audit, "judgement": judgement})
     return document["judgement"]["verdict"], " ".join(render(summary(content(document))).split())
@@ -59,7 +62,7 @@ def test_the_exit_of_hollow_workers_does_not_excuse_wrong_replies(small):
     ],
 )
 def test_what_a_fault_or_warren_itself_did_is_no_failure_of_the_test_bed(measured, records, kind):
-    assert find_failure(measured, records).get("kind") == kind
+    assert find_failure(load(Measurements, measured), load(list[StepRecord], records)).get("kind") == kind
 
 
 @pytest.mark.parametrize(
@@ -74,5 +77,7 @@ def test_what_a_fault_or_warren_itself_did_is_no_failure_of_the_test_bed(measure
 )
 def test_a_missing_controller_excuses_only_failures_on_its_limits(reason, missing, is_excused):
     measurements = {"failed_starts": {"is_cause": True, "reasons": [{"text": reason, "count": 1, "processes": []}]}}
-    failure = unapplied_limits(measurements, [{"name": "worker-1", "_missing_controllers": missing}])
+    failure = unapplied_limits(
+        load(Measurements, measurements), [{"name": "worker-1", "_missing_controllers": missing}]
+    )
     assert bool(failure) == is_excused

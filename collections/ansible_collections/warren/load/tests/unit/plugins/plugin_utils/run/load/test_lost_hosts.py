@@ -36,7 +36,7 @@ def tasks(run):
         "fleets": {"fleet-1": {"name": "hollow-workers", "first": 1, "count": 1}},
         "container_memory": 8,
     }
-    made = Tasks(run("steps: [{phase: create}, {phase: await}]", {"cluster": settings}))
+    made = Tasks(run("steps: [{phase: create}, {phase: await}, {phase: footprint}]", {"cluster": settings}))
     state = made.run().state
     state.plan, state.preflight = {"planned": True}, {"workers_ready": [*WORKERS, "wl-hollow-1"]}
     return made
@@ -101,14 +101,14 @@ def footprint(megabytes, containers):
 def test_a_host_that_warren_or_its_containers_exhausted_is_not_excused(tasks, measurements, is_lost):
     state = tasks.run().state
     state.inspected["worker-1"] = {"host": {"memory_available": 1000}}
-    state.records["earlier"] = {"measurements": measurements}
+    state.records["footprint" if "hosts" in measurements else "await"] = {"measurements": measurements}
     assert bool(lose(tasks, "worker-1", cluster({"worker-1": 40.0}))) == is_lost
 
 
 def test_hollow_containers_exhaust_no_host(tasks):
     state = tasks.run().state
     state.inspected["fleet-1"] = {"host": {"memory_available": 1000}}
-    state.records["earlier"] = {"measurements": {"placement": {"wl-hollow-1": 150}}}
+    state.records["await"] = {"measurements": {"placement": {"wl-hollow-1": 150}}}
     assert lose(tasks, "fleet-1", cluster({"wl-hollow-1": 40.0}))
 
 
