@@ -135,6 +135,7 @@ def test_the_verdict_names_relapses_and_repairs():
 def test_the_list_keeps_runs_comparable_and_in_one_history(name):
     base, new = side("S", [name]).documents[0], side("A", [name], listed=True).documents[0]
     assert (record(base).group, record(base).readings) == (record(new).group, record(new).readings)
+    base["audit"] = new["audit"] = {}
     found = two_runs.compare(document_with(base), document_with(new))
     assert (found.differences, bool(found.remarks)) == ([], name == "records")
     assert f"{name} seen absent" in text(two_runs.report(found))

@@ -128,7 +128,9 @@ def test_untested_runs_keep_a_relapse_red(kind):
         for run in comparison.shuffled()[seed % 2 :]:
             run["measurements"]["defects"]["heartbeats"]["state"] = "seen"
         for run in comparison.shuffled():
-            run["measurements"]["defects"] = comparison.chance.choice(({}, {"heartbeats": {"state": "not tested"}}))
+            run["measurements"]["defects"] = comparison.chance.choice(
+                ({}, {"heartbeats": {"state": "not tested", "note": ""}})
+            )
             assert not comparison.green, seed
 
 
@@ -154,7 +156,7 @@ def test_a_size_names_the_evidence_that_it_lacks():
         drop(run, "resources.manager_rss_max")
     for run in (*small.base, *small.new):
         run["run"]["profiling"] = None
-    sides = (RunSet(runs, [Path("runs")] * len(runs)) for runs in (small.base, small.new))
+    sides = (RunSet(list(map(document_with, runs)), [Path("runs")] * len(runs)) for runs in (small.base, small.new))
     report = two_sets.report(*sides, gate.THRESHOLD, sizes=[large.size()])
     assert report.verdict == "invalid"
     assert report.sentence.startswith("With 100 nodes, new runs lack values that the base runs have: Manager memory")

@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.content import 
 from ansible_collections.warren.load.plugins.plugin_utils.results.plain_data import encode
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.fold import fold
+from ansible_collections.warren.load.tests.support.documents import document_with
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 from ansible_collections.warren.load.tests.support.observations import observations_of
 from ansible_collections.warren.load.tests.support.panics import CRASH
@@ -60,9 +61,8 @@ class Cluster:
         )
         folded = fold(STEPS, self.records, self.errors, seen)
         judged = judge(folded["measurements"], folded["audit"], ROWS, scale="small", marks=["hollow"])
-        return json.loads(
-            encode(assemble(PASSING | folded | {"marks": ["hollow"], "judgement": judged, "findings": []}))
-        )
+        assembled = assemble(PASSING | folded | {"marks": ["hollow"], "judgement": judged, "findings": []})
+        return document_with(json.loads(encode(assembled)))
 
 
 def exits(cluster, node):

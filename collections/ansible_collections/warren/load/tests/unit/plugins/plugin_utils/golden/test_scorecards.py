@@ -131,7 +131,7 @@ def test_a_side_effect_fails_the_row_of_its_step_and_explains_the_replica_counts
 
 def test_no_defect_excuses_a_target_of_the_guide(green):
     measurements = green.runs["load"]["measurements"]
-    measurements["defects"]["manager-restart"] = {"state": "seen"}  # it can explain any symptom
+    measurements["defects"]["manager-restart"] = {"state": "seen", "note": ""}  # it can explain any symptom
     green.miss("load", "api-latency-p50")
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(
@@ -284,7 +284,12 @@ def test_no_defect_excuses_a_count_with_gaps(green):
 
 
 def test_one_early_stop_does_not_excuse_the_containers_that_keep_running(green):
-    green.runs["services"]["measurements"]["defects"]["early-stops"] = {"state": "seen", "count": 1, "of": 60}
+    green.runs["services"]["measurements"]["defects"]["early-stops"] = {
+        "state": "seen",
+        "count": 1,
+        "of": 60,
+        "note": "",
+    }
     green.miss("services", "containers-stopped", value=59)
     assert green.outcome() == ("fail", ["scale"])
 
@@ -369,7 +374,7 @@ def test_a_miss_of_a_limit_from_the_timers_names_its_objective(green):
 
 @pytest.mark.parametrize(("detection", "state"), [(31, "passed"), (61, "not tested")])
 def test_an_outage_that_is_shorter_than_the_detection_time_proves_nothing(green, detection, state):
-    green.runs["outage"]["measurements"]["defects"]["manager-outage"] = {"state": "absent"}
+    green.runs["outage"]["measurements"]["defects"]["manager-outage"] = {"state": "absent", "note": ""}
     for name in ("containers-running", "containers-stable"):
         green.objective("outage", name).update(verdict="pass", failing=False)
     green.runs["outage"]["judgement"].update(verdict="pass", green=True)

@@ -31,6 +31,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.profiles.pprof.profile
     ValueType,
 )
 from ansible_collections.warren.load.tests.support import stored_runs
+from ansible_collections.warren.load.tests.support.documents import document_with
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.made import binomial, encoded, heap
 
 W = "github.com/cuemby/warren/"
@@ -222,7 +223,7 @@ def test_a_large_size_names_the_function_from_three_rounds(runs, tmp_path):
         documents = [stored_runs.run(at) for at in range(3)]
         for at, document in enumerate(documents):
             document["measurements"] = {"latency": {"turns": {"round": str(at)}}, "cost": {"manager_cpu": cpu}}
-        sides.append(RunSet(documents, runs(name, program)[:3]))
+        sides.append(RunSet(list(map(document_with, documents)), runs(name, program)[:3]))
     outcome = sizes.judge(sizes.SizeRounds("nodes", "100 nodes", *sides, RunSet(), tmp_path, has_all=True), 5.0)
     assert (
         size_report.sentence(outcome)
@@ -248,7 +249,7 @@ def test_a_large_size_does_not_blame_a_long_wait_on_a_little_background_work(run
             document["measurements"] = {
                 "latency": {"turns": {"round": str(at), "methods": {"Heartbeat": {"p99": p99}}}}
             }
-        sides.append(RunSet(documents, runs(name, program)[:3]))
+        sides.append(RunSet(list(map(document_with, documents)), runs(name, program)[:3]))
     outcome = sizes.judge(sizes.SizeRounds("nodes", "100 nodes", *sides, RunSet(), tmp_path, has_all=True), 5.0)
     assert size_report.sentence(outcome) == "With 100 nodes, Heartbeat p99 is 7.0 times as high."
     assert outcome.gains == []
@@ -307,7 +308,7 @@ def test_cpu_profiles_that_miss_the_latency_step_are_left_out(runs):
         (lambda run: (run / "samples/latency-samples.csv.gz").write_text("x"), "samples.csv.gz is damaged"),
         (lambda run: edit(run, lambda it: captures(it).pop()), "manager-1 has no after allocs profile"),
         (lambda run: edit(run, lambda it: captures(it)[2].update(pid=8)), "manager-1 was restarted"),
-        (lambda run: edit(run, lambda it: captures(it)[0].update(began=None)), "list of profiles"),
+        (lambda run: edit(run, lambda it: captures(it)[0].update(began=None)), "results.json is missing or damaged"),
         (lambda run: edit(run, lambda it: captures(it)[0].update(seconds=0)), "list of profiles"),
         (lambda run: edit(run, lambda it: captures(it)[0].update(file="../x.pb.gz")), "no load cpu profile"),
         (lambda run: edit(run, lambda it: it.update(environment={"program": {"simulator": True}})), "simulator"),
@@ -347,7 +348,8 @@ def test_calls_are_those_answered_and_the_warm_up(tmp_path):
     }.items():
         (tmp_path / f"samples/{name}-samples.csv.gz").write_bytes(gzip.compress(table.encode()))
     latency = {"started": 100, "mix": {"GetService": 1}, "warm_up": {"seconds": 2, "calls": 2}}
-    assert answered_calls(tmp_path, {"latency": latency, "await": None}) == {
+    measurements = document_with({"measurements": {"latency": latency, "await": None}})["measurements"]
+    assert answered_calls(tmp_path, measurements) == {
         "GetService": [101, 99, 98],
         "CreateService": [51],
         "DeleteService": [203],

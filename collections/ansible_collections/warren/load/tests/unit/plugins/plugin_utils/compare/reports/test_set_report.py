@@ -34,6 +34,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.measure.measures impor
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render, report_lines
 from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
 from ansible_collections.warren.load.plugins.plugin_utils.results.results_error import ResultsError
+from ansible_collections.warren.load.tests.support.documents import document_with
 from ansible_collections.warren.load.tests.support.stored_runs import HOSTILE, UNPACKED, objective, run, store
 
 LATENCY = Measure("latency", "Latency", "ms", primary=True)
@@ -204,6 +205,7 @@ def test_what_a_run_measured_is_no_condition():
 def test_a_setting_counts_if_the_run_does_not_record_its_effect(setting):
     base, new = run(1, settings={setting: 10}), run(2, settings={setting: 20})
     base["measurements"]["throughput"] = new["measurements"]["throughput"] = {}
+    base, new = document_with(base), document_with(new)
     assert len(differences(base, new)) == 1
     assert conditions(base) != conditions(new)
 
@@ -527,6 +529,7 @@ def test_a_pull_on_one_side_is_a_different_condition():
 def test_a_crash_in_a_log_is_not_blamed_on_the_build_if_the_test_bed_failed():
     document = run(0)
     document["measurements"]["resources"]["managers"] = [{"name": "m1", "log": {"crash": ["panic: no", "main.run"]}}]
+    document = document_with(document)
     (crash,) = crashes.of_run(document)
     assert crash[:3] == ("m1 crashed", ["panic: no", "main.run"], "m1 crashed: panic: no")
     assert failed_runs._crash(document) == crash
@@ -580,7 +583,10 @@ def test_a_size_fails_if_the_new_program_crashes_at_its_start():
     document = run(0)
     crash = {"node": "manager-1", "code": 2, "stack": ["panic: no"], "last_lines": [], "known": False}
     document["measurements"]["start_crashes"] = [crash]
-    assert sizes.judge(size_rounds(new=RunSet(errors=["It crashed."], broken=[document])), 5).verdict == "fails"
+    assert (
+        sizes.judge(size_rounds(new=RunSet(errors=["It crashed."], broken=[document_with(document)])), 5).verdict
+        == "fails"
+    )
 
 
 @pytest.mark.parametrize(

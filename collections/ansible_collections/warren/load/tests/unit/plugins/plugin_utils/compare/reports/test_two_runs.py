@@ -16,6 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.banner import r
 from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import report_markdown
 from ansible_collections.warren.load.plugins.plugin_utils.results.migration import migrate
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.assembly import assemble
+from ansible_collections.warren.load.tests.support.documents import document_with
 
 
 @pytest.fixture
@@ -84,7 +85,7 @@ def test_what_api_throughput_finds_is_no_setting(runs):
         limit = {"of": of, "because": "the generator used 97 % of a CPU"}
         measured = {"highest_rate": highest, "limit": limit, "planned": {"rate_planned": rate}}
         document["measurements"]["throughput"] = measured
-    found = compare(*runs)
+    found = compare(*map(document_with, runs))
     assert found.differences == []
     assert row(found, "Highest call rate").percent == "-50 %"
     assert found.remarks == [

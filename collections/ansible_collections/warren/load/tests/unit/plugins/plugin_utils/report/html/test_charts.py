@@ -200,7 +200,7 @@ def test_a_flame_graph_adds_up_to_its_profile_and_a_damaged_one_is_skipped(run):
     (run.folder / "profiles").mkdir()
     shutil.copy(UNIT / "fixtures/pprof/cpu.pb.gz", run.folder / "profiles")
     (run.folder / "profiles/heap.pb.gz").write_bytes(b"damaged")
-    common = {"process": "m", "kind": "manager", "moment": "load"}
+    common = {"process": "m", "kind": "manager", "moment": "load", "began": 0, "seconds": 1}
     captures = [common | {"profile": name, "file": f"{name}.pb.gz"} for name in ("cpu", "heap")]
     run.document["measurements"]["profiles"] = {"captures": captures}
     (chart,) = run.charts().values()
@@ -287,9 +287,9 @@ def test_the_goroutine_chart_names_the_fastest_growth(run):
 
 def test_a_search_has_no_chart_of_what_no_size_measured(run, monkeypatch):
     size = dict.fromkeys(("latency_p50", "scheduler_time", "memory", "cpu")) | {
-        "size": 9,
+        **dict.fromkeys(("started", "ended", "size", "nodes", "services", "containers"), 9),
         "recovery": False,
-        "failures": ["crash"],
+        "failures": [{"cause": "crash", "of": "warren", "evidence": ""}],
     }
     run.document["measurements"]["capacity"] = {"dimension": "services", "sizes": [size]}
     monkeypatch.setattr(charts_capacity, "fit_growth_curves", lambda _sizes: {})

@@ -24,7 +24,7 @@ def scenario(*phases):
 def run_with(tmp_path, phases, side_effects):
     tasks = Tasks(make_run(tmp_path, scenario(*phases), services_file=KINDS, services=10))
     tasks.host.answers["_delete"] = {"measurements": {"deleted": 1, "started": 1.0, "duration": 12.0}}
-    tasks.host.answers["cleanup"]["measurements"]["side_effects"] = side_effects
+    tasks.host.answers["cleanup"]["measurements"] |= {"invariants": {"services": 10}, "side_effects": side_effects}
     tasks.load_test()
     results = tasks.host.results
     rows = [row for row in results["judgement"]["objectives"] if row["id"].startswith("side-effects")]
