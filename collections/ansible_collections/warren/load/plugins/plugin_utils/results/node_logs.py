@@ -5,12 +5,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
 
+from ...module_utils.records.measurements.processes import ProcessRow
 from .history_entries import CountEntry, FaultEntry, MoveEntry, RecordEntry
 from .model import Results
 
 FOLDER = "logs"
+# The figures of which objectives judge, or findings name, the worst process.
+_FIGURES: tuple[Callable[[ProcessRow], float | None], ...] = (
+    lambda row: row.rss_peak.value,
+    lambda row: row.growth.rate.value,
+    lambda row: row.log.error,
+    lambda row: row.cpu_share.value,
+    lambda row: row.open_files_growth.value,
+    lambda row: row.goroutines_growth.value,
+    lambda row: row.log.warning,
+)
 
 
 def kept(document: Results) -> list[str]:
@@ -49,3 +60,16 @@ def named_nodes(document: Results) -> Iterator[str]:
         yield from reason.processes
     yield from (log.name for log in measurements.failed_starts.logs)
     yield from measurements.retired.nodes
+    yield from (row.node for row in measurements.unstartable.containers if row.outcome == "overdue")
+    hosts = {row.host for row in measurements.containers.deaths} | {row.host for row in measurements.containers.silent}
+    yield from (row.name for row in measurements.resources.workers if row.host in hosts)
+    yield from (row.process for row in measurements.leaks.held if row.grew)
+    yield from (waste.process for waste in measurements.cost.waste)
+
+
+def worst_workers(document: Results) -> Iterator[str]:
+    """Yield the worker with the highest value of each figure in which the workers differ."""
+    for figure in _FIGURES:
+        values = {row.name: figure(row) or 0.0 for row in document["measurements"].resources.workers}
+        if len(set(values.values())) > 1:
+            yield max(values, key=values.__getitem__)

@@ -19,7 +19,7 @@ from ...settings.model import MonitoredProcess
 from ..run import Run
 from ..stage_host import StageHost
 
-MAX_WORKERS = 5  # with more worker processes, only those that a problem names keep their logs
+MAX_WORKERS = 5  # with more worker processes, only the suspects keep their logs
 AGE_MARGIN = 5.0  # seconds that a module may take to start
 UNREACHABLE = "the host cannot be reached"
 
@@ -51,16 +51,19 @@ def choose(run: Run) -> list[str]:
 
 
 def _suspects(run: Run) -> list[str]:
-    """Return the nodes that a problem names, and then the fleets, each of which stands for many workers."""
+    """Return the nodes that a problem names, the fleets, which stand for many workers, and the worst workers."""
     named: list[str] = []
+    worst: list[str] = []
     with contextlib.suppress(ResultsError):
-        named += node_logs.named_nodes(load(Path(run.state.report["results_path"], "results.json"), masked=False))
+        document = load(Path(run.state.report["results_path"], "results.json"), masked=False)
+        named += node_logs.named_nodes(document)
+        worst += node_logs.worst_workers(document)
     missing = [name for name, worker in run.state.missing_workers.items() if not worker["unreachable"]]
     processes = (process for sampler in run.inventory_samplers for process in sampler["processes"])
     fleets = [
         row["name"] for row in processes if "stats_file" in row and row["name"] not in run.settings["hollow_hosts"]
     ]
-    return [*named, *missing, *fleets]
+    return [*named, *missing, *fleets, *worst]
 
 
 def _was_unreachable(run: Run, host: str) -> bool:

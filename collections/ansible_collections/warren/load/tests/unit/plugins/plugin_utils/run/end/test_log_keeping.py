@@ -22,6 +22,10 @@ from ansible_collections.warren.load.tests.support.runs import Tasks
 SCENARIO = "steps: [{phase: create}]"
 RECORDS = [{"node": "worker-8", "status": "ready", "actual": "pending", "count": 1}]
 COUNT = {"at": 1.0, "kind": "count", "wanted": 1, "records": RECORDS, "ready": 20, "nodes": 20}
+WASTE = {"process": "worker-17", "what": "log"} | dict.fromkeys(
+    ("used", "allowed", "calls", "listed", "commits", "records"), 1
+)
+UNSTARTABLE = {"id": "c", "fails_at": "", "node": "worker-17", "state": "", "outcome": "overdue", "listed_for": 1}
 
 
 def process(name, kind="worker"):
@@ -70,6 +74,43 @@ def test_a_green_run_and_a_cluster_of_the_user_keep_none(concluded, case):
 def test_of_many_workers_only_those_that_a_problem_names(concluded, monkeypatch, document, kept):
     monkeypatch.setattr(log_keeping, "load", lambda _path, masked: document_with(document))
     assert log_keeping.choose(concluded(20)) == ["manager-1", *(f"worker-{number}" for number in kept)]
+
+
+@pytest.mark.parametrize(
+    "worst",
+    [
+        {"rss_peak": 900},
+        {"growth": {"rate": 40}},
+        {"cpu_share": 99},
+        {"open_files_growth": 50},
+        {"log": {"error": 1}},
+        {"log": {"warning": 1}},
+    ],
+)
+def test_of_many_workers_the_worst_keeps_its_log(concluded, monkeypatch, worst):
+    usual = {"rss_peak": 30, "growth": {"rate": 0.1}, "cpu_share": 2, "log": {"error": 0}}
+    rows = [{"name": f"worker-{number}", **usual} for number in range(1, 21)]
+    rows[16] |= worst
+    document = document_with({"measurements": {"resources": {"workers": rows}}})
+    monkeypatch.setattr(log_keeping, "load", lambda _path, masked: document)
+    assert log_keeping.choose(concluded(20))[:2] == ["manager-1", "worker-17"]
+
+
+@pytest.mark.parametrize(
+    "measurements",
+    [
+        {"leaks": {"held": [{"process": "worker-2", "grew": False}, {"process": "worker-17", "grew": True}]}},
+        {"containers": {"deaths": [{"host": "worker-17", "count": 1}]}},
+        {"containers": {"silent": [{"host": "worker-17"}]}},
+        {"cost": {"waste": [WASTE]}},
+        {"unstartable": {"containers": [UNSTARTABLE]}},
+    ],
+)
+def test_of_many_workers_one_that_a_finding_names_keeps_its_log(concluded, monkeypatch, measurements):
+    rows = [{"name": f"worker-{number}", "host": f"worker-{number}"} for number in range(1, 21)]
+    document = document_with({"measurements": {"resources": {"workers": rows}, **measurements}})
+    monkeypatch.setattr(log_keeping, "load", lambda _path, masked: document)
+    assert log_keeping.choose(concluded(20)) == ["manager-1", "worker-17"]
 
 
 def test_a_worker_that_did_not_join_keeps_its_log_unless_it_is_unreachable(concluded):
