@@ -9,6 +9,7 @@ import contextlib
 import typing as t
 from pathlib import Path
 
+from ...module_utils.records.shapes import Damaged
 from ...module_utils.text import untrusted
 from ..display.bugs import BUGS, bug_message
 
@@ -32,10 +33,13 @@ def damaged(file: Path | str, defect: Exception, remedy: str = "name another run
 
 @contextlib.contextmanager
 def reporting_damaged_results(*paths: Path) -> t.Iterator[None]:
-    """Turn an exception while using loaded files into a ResultsError. Only a DamageError is the fault of the files."""
+    """Turn an exception while using loaded files into a ResultsError. Only damage is the fault of the files.
+
+    The measurements of a single step are checked only when they are read, because their type depends on its phase.
+    """
     try:
         yield
-    except DamageError as error:
-        raise damaged(" or ".join(map(str, paths)), error) from error
     except BUGS as error:
+        if paths and isinstance(error, DamageError | Damaged):
+            raise damaged(" or ".join(map(str, paths)), error) from error
         raise ResultsError(bug_message(error)) from error

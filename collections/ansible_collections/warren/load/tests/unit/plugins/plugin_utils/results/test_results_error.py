@@ -16,6 +16,8 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
 from ansible_collections.warren.load.plugins.action import _fail, judge
+from ansible_collections.warren.load.plugins.module_utils.judge.cause_evidence import side_effects_of
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
 from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
 from ansible_collections.warren.load.plugins.plugin_utils.results.results_error import (
     ResultsError,
@@ -80,6 +82,13 @@ def test_a_damaged_file_is_named_with_its_defect(tmp_path, change, defect):
     with pytest.raises(ResultsError) as caught:
         load(tmp_path / "results.json")
     assert str(caught.value) == f"{tmp_path}/results.json is damaged ({defect}): name another run."
+
+
+def test_damage_in_a_step_is_not_called_a_bug():
+    steps = {"delete": {"side_effects": {"harmed": 1, "examples": [7]}}}
+    said = r"results.json is damaged \(examples\[0\] is not an object\): name another run."
+    with pytest.raises(ResultsError, match=said), reporting_damaged_results(STORED):
+        side_effects_of(Measurements(steps=steps), "delete")
 
 
 def test_a_damaged_series_is_named_with_its_defect(tmp_path):
