@@ -21,6 +21,17 @@ from ..records.shapes import Each, Either, Fields, Items, Leaf, Shape, fields_of
 from ..text.spelling import correction
 
 UNKNOWN = Shape()
+_OF_ROUNDS = ("timeouts", "unsent", "withheld", "rate_achieved", "send_lag", "duration")
+# The fields that a record does not have at the end of these paths, or only in a side-by-side round, which has no
+# objectives of the user's.
+_NOT_MEASURED = {
+    ".reads": (*_OF_ROUNDS, "service_time"),
+    ".reads.replies": ("read_back",),
+    ".methods": _OF_ROUNDS,
+    ".ab": ("clients", "calls_each"),
+    ".wider": ("clients", "calls_each"),
+    ".parallel": ("concurrency",),
+}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -38,7 +49,9 @@ class UnknownPath(Exception):
 def nameable() -> Group:
     """Return what an objective can name in any scenario."""
     sections = fields_of(Measurements).items()
-    return Group(of={key: _for_paths(shape) for key, shape in sections if key not in ("profiles", "defects", "steps")})
+    return Group(
+        of={key: _for_paths(shape, key) for key, shape in sections if key not in ("profiles", "defects", "steps")}
+    )
 
 
 def with_steps(phase_by_step: Mapping[str, str]) -> Group:
@@ -48,20 +61,23 @@ def with_steps(phase_by_step: Mapping[str, str]) -> Group:
     return Group(of={**sections, "steps": Group(of=steps)}) if steps else nameable()
 
 
-def _for_paths(shape: Shape, enclosing: tuple[type, ...] = ()) -> Shape:
+def _for_paths(shape: Shape, path: str, enclosing: tuple[type, ...] = ()) -> Shape:
     """Return a shape in which a Figure is a single value, and any other record is a Group."""
     if isinstance(shape, Either):
-        return _for_paths(shape.options[0], enclosing)
+        return _for_paths(shape.options[0], path, enclosing)
     if isinstance(shape, (Items, Each)):
-        return dataclasses.replace(shape, of=_for_paths(shape.of, enclosing))
+        return dataclasses.replace(shape, of=_for_paths(shape.of, path, enclosing))
     if not isinstance(shape, Fields):
         return shape
     if issubclass(shape.kind, Figure):
         return Leaf(shape.unit, kind=float)
     if shape.kind in enclosing:  # a record that can hold itself
         return UNKNOWN
-    public = {key: field for key, field in shape.of.items() if not key.startswith("_")}
-    return Group(of={key: _for_paths(field, (*enclosing, shape.kind)) for key, field in public.items()})
+    absent = [key for end, keys in _NOT_MEASURED.items() if path.endswith(end) for key in keys]
+    public = {key: field for key, field in shape.of.items() if not key.startswith("_") and key not in absent}
+    return Group(
+        of={key: _for_paths(field, f"{path}.{key}", (*enclosing, shape.kind)) for key, field in public.items()}
+    )
 
 
 def shape_at(node: dict[str, t.Any], within: Shape) -> Shape:

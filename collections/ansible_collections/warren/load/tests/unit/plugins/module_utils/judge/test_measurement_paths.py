@@ -7,10 +7,16 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
+import jmespath
 import pytest
 import yaml
 
-from ansible_collections.warren.load.plugins.module_utils.judge.measurement_paths import Group, nameable
+from ansible_collections.warren.load.plugins.module_utils.judge.measurement_paths import (
+    Group,
+    UnknownPath,
+    nameable,
+    shape_at,
+)
 from ansible_collections.warren.load.plugins.module_utils.records.shapes import Each, Items, Leaf
 
 MODULES = {
@@ -67,3 +73,21 @@ def test_strangers_are_noticed():
     assert strangers(nameable(), {"create": {"rate": {"value": 1, "unit": "ms"}}}, "m") == [
         "m.create.rate is in ms, not in 1/s"
     ]
+
+
+@pytest.mark.parametrize(
+    "path",
+    [
+        "create.reads.service_time.p99",
+        "cleanup.reads.rate_achieved",
+        "settle.reads.replies.read_back",
+        "latency.methods[0].send_lag.p50",
+        "throughput.planned.methods[].duration",
+        "throughput.ab.clients",
+        "throughput.wider[0].calls_each",
+        "throughput.parallel.concurrency",
+    ],
+)
+def test_a_path_that_no_run_has_is_refused(path):
+    with pytest.raises(UnknownPath):
+        shape_at(jmespath.compile(path).parsed, nameable())
