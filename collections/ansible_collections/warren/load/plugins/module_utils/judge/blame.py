@@ -90,8 +90,7 @@ class Fact(enum.Flag):
     STARVED_IN_ITS_PHASE = enum.auto()
     STARVED_IN_AWAIT = enum.auto()
     STARVED_IN_CALLS = enum.auto()
-    STARVED_THROUGHOUT = enum.auto()
-    STARVED_WORKERS = enum.auto()  # for as long as Warren waits for a heartbeat
+    STARVED = enum.auto()  # on average, or for as long as Warren waits for a heartbeat
     # What it did, or cannot have done.
     SLOW_ANSWERS = enum.auto()  # the calls that did not time out were slow too
     OTHER_ERRORS = enum.auto()  # than timeouts
@@ -174,12 +173,12 @@ TABLE = (
     Blame(_UNFINISHED, Fact.STARVED_IN_ITS_PHASE, TEST_BED, BUSY_HOST),
     Blame(("resources.manager_rss_max",), Fact.STARVED_IN_AWAIT, TEST_BED, BUSY_HOST),
     Blame(("invariants.containers_changed",), Fact.STARVED_IN_AWAIT, TEST_BED, BUSY_HOST, unless=Fact.SURPLUS),
-    Blame(_NEED_HEARTBEATS, Fact.STARVED_WORKERS | Fact.LATE_WORKER, TEST_BED, BUSY_HOST, unless=_NO_LATENESS),
-    Blame(_GOROUTINES, Fact.STARVED_THROUGHOUT | Fact.CALLS_QUEUE, TEST_BED, BUSY_HOST),
+    Blame(_NEED_HEARTBEATS, Fact.STARVED | Fact.LATE_WORKER, TEST_BED, BUSY_HOST, unless=_NO_LATENESS),
+    Blame(_GOROUTINES, Fact.STARVED | Fact.CALLS_QUEUE, TEST_BED, BUSY_HOST),
     # A call that hangs among fast ones has not waited for a CPU.
     Blame(("rpcs.refused",), Fact.STARVED_IN_ITS_PHASE | Fact.SLOW_ANSWERS, TEST_BED, BUSY_HOST),
     Blame(("latency.ok",), Fact.STARVED_IN_CALLS | Fact.SLOW_ANSWERS, TEST_BED, BUSY_HOST, Fact.OTHER_ERRORS),
-    Blame(("create.ambiguous",), Fact.STARVED_THROUGHOUT | Fact.SLOW_ANSWERS, TEST_BED, BUSY_HOST, Fact.OTHER_ERRORS),
+    Blame(("create.ambiguous",), Fact.STARVED | Fact.SLOW_ANSWERS, TEST_BED, BUSY_HOST, Fact.OTHER_ERRORS),
     Blame(_ANY, Fact.MET_WITHOUT_WAIT, TEST_BED, BUSY_HOST),
     Blame(_ANY, Fact.GENERATOR_LAGGED, TEST_BED, GENERATOR),
     # Whatever nothing else explains.

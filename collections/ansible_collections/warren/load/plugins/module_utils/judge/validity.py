@@ -152,7 +152,7 @@ def _starved_phases(miss: Miss, run: Measurements) -> Iterator[Suspicion]:
             facts = {Fact.STARVED_IN_ITS_PHASE: f"{name}." in miss.path, Fact.STARVED_IN_AWAIT: name == "await"}
             yield holding(facts), shortage
     if run.hollow.cpu_shortage:
-        yield Fact.STARVED_WORKERS, run.hollow.cpu_shortage
+        yield Fact.STARVED, run.hollow.cpu_shortage
 
 
 def _timeouts(miss: Miss, run: Measurements) -> Fact:
@@ -198,7 +198,7 @@ def _waits(
     verdict_without_wait = check.verdict(_without_cpu_wait(row, measured, wait))[0]
     facts = {
         Fact.STARVED_IN_CALLS: counts_answers and (own_wait is None or is_starved(wait, unfinished=True)),
-        Fact.STARVED_THROUGHOUT: is_starved(audit.managers.disturbed, unfinished=True),
+        Fact.STARVED: is_starved(audit.managers.disturbed, unfinished=True),
         Fact.MET_WITHOUT_WAIT: _is_cpu_sensitive(row) and verdict_without_wait != "fail",
     }
     culprit = OWN_PROCESSES if run.resources.small_host else "other programs or the hypervisor"

@@ -67,3 +67,11 @@ def test_goroutines_are_excused_only_if_as_many_calls_queue(late_calls, audit, e
         "hollow": {"nodes": 100, "missed_deadlines": late_calls},
     }
     assert verdict("kept-goroutines", run, audit, "scorecard") == expected
+
+
+def test_a_shortage_during_the_late_calls_is_enough_to_excuse_goroutines():
+    run = {
+        "kept": {"goroutines": {"value": 437, "unit": "goroutines"}},
+        "hollow": {"nodes": 100, "missed_deadlines": 900, "cpu_shortage": STARVED},
+    }
+    assert verdict("kept-goroutines", run, {}, "scorecard") == "invalid"
