@@ -480,7 +480,7 @@ def test_the_phases_that_a_refused_run_never_reached_are_skipped(playing, monkey
 
 def test_a_node_that_crashed_at_start_up_is_reported_with_its_stack(playing):
     crash = {"node": "manager-1", "code": 2, "stack": ["panic: nil map", "raft.Open", "main.main"], "known": False}
-    failure = {"msg": "It did not start.", "log_tail": "starting", "_crash": crash}
+    failure = {"msg": "It did not start.", "log_tail": "starting", "_crash": crash | {"last_lines": []}}
     playing.callback.v2_runner_on_failed(result("warren.load._process", failure))
     assert ET.parse(playing.path).findtext(".//error[@message='It did not start.']").splitlines() == [
         "manager-1 crashed at start-up: panic: nil map",

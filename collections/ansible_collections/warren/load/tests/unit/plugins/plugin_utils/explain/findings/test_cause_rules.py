@@ -311,7 +311,9 @@ def test_the_containers_of_all_workers_count_for_the_disk(late, sync, named):
 @pytest.mark.parametrize(("cause", "named"), [("heartbeats", True), ("memory", False)])
 def test_a_capacity_search_names_the_disk_for_the_size_that_failed(cause, named):
     held = {"size": 5, "containers": 500, "nodes": 100, "per_node": 5, "recovery": False, "failures": []}
-    failed = held | {"size": 6, "containers": 600, "per_node": 6, "failures": [{"cause": cause}]}
+    held |= {"services": 5, "started": 0.0, "ended": 1.0}
+    failure = {"cause": cause, "of": "warren", "evidence": ""}
+    failed = held | {"size": 6, "containers": 600, "per_node": 6, "failures": [failure]}
     found = slow_disks({"capacity": {"sizes": [held, failed]}}, 5.0)
     assert ["600 containers and 100 workers" in sentence for sentence in found] == ([True] if named else [])
 
