@@ -26,11 +26,10 @@ from ...module_utils.generator.checks.worker_memory import holder
 from ...module_utils.generator.workload import GLOBAL, workload
 from ...module_utils.node.sampler import counters
 from ...module_utils.records.figures import Figure
-from ...module_utils.records.measurement import read, require
+from ...module_utils.records.measurement import read
 from ...module_utils.records.measurements.capacity import CapacityResult, Growth, SizeFailure, SizeRow
 from ...module_utils.records.measurements.resources import Resources
 from ...module_utils.records.measurements.tree import Measurements
-from ...module_utils.records.shapes import load as load_record
 from ...module_utils.stats.growth import MIN_SIZES
 from ...module_utils.stats.starvation import is_starved
 from ...module_utils.text.units import clock, number, pluralize, quantity, truncate_list
@@ -74,14 +73,15 @@ def _section(document: Results) -> Iterator[Entry]:
         yield main_fact("Raft commits", commits)
     make_fact = main_fact if any(fit.superlinear for fit in search.growth.values()) else fact
     yield make_fact("Faster than linear", _growth_text(search.growth))
-    if predicted := search.prediction:
+    predicted = search.prediction
+    if predicted.size is not None:
         kind = "extrapolated" if predicted.extrapolated else "interpolated"
         figures = {"memory": predicted.memory, "cpu": predicted.cpu}
         estimates = (
-            "; ".join(_estimate_text(name, figure) for name, figure in figures.items() if figure)
+            "; ".join(_estimate_texts(figures))
             or f"unknown, because these figures were measured at fewer than {MIN_SIZES} of the sizes that held"
         )
-        yield main_fact(f"At {format_load_size(int(require(predicted.size)), search.dimension)} ({kind})", estimates)
+        yield main_fact(f"At {format_load_size(predicted.size, search.dimension)} ({kind})", estimates)
     rows = tuple(map(_cells, search.sizes))
     yield Table((DIMENSIONS[search.dimension].capitalize(), *COLUMNS, "Outcome"), rows, (9, 8, 8, 9, 6, 7, 0))
 
@@ -226,9 +226,7 @@ class Capacity(Phase[CapacityResult]):
             )
 
     def fold(self, run: FoldInput) -> Measurements:
-        return add_sampler_readings(
-            run.measurements, load_record(Resources, run.seen.resources), run.seen.uncertainties
-        )
+        return add_sampler_readings(run.measurements, run.seen.resources, run.seen.uncertainties)
 
 
 def _container_limit(options: StepOptions) -> int | None:
@@ -391,6 +389,7 @@ def _growth_text(growth: Mapping[str, Growth]) -> str:
     return "; ".join(clauses) or "nothing that the data shows"
 
 
-def _estimate_text(name: str, estimate: Figure) -> str:
-    interval = f"{read(estimate.low)} to {read(estimate.high)}"
-    return f"{NAMES[name]} {quantity(require(estimate), estimate.unit)} ({interval})"
+def _estimate_texts(estimates: Mapping[str, Figure]) -> Iterator[str]:
+    for name, figure in estimates.items():
+        if figure.value is not None:
+            yield f"{NAMES[name]} {quantity(figure.value, figure.unit)} ({read(figure.low)} to {read(figure.high)})"

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from ...module_utils.api.timers import SCHEDULER_TICK
 from ...module_utils.records.figures import Figure
-from ...module_utils.records.measurement import read, require
+from ...module_utils.records.measurement import read
 from ...module_utils.records.measurements.calls import LatencyResult, ThroughputResult
 from ...module_utils.records.measurements.tree import Measurements
 from ...module_utils.records.record import ABSENT
@@ -38,15 +38,16 @@ def _section(document: Results) -> Iterator[Entry]:
         return
     yield "API Throughput"
     for loop in (measured.ab, measured.parallel, *measured.wider):
-        connections = pluralize(int(require(loop.connections)), "connection")
+        connections = "" if loop.connections is None else f", {pluralize(loop.connections, 'connection')}"
         has_clients = loop.clients is not None
         callers_text = f"{loop.clients} clients x {loop.calls_each}" if has_clients else f"{loop.concurrency} at a time"
-        yield fact(f"{loop.calls} calls, {callers_text}, {connections}", _format_rate(loop.rate, loop.error_count))
+        yield fact(f"{loop.calls} calls, {callers_text}{connections}", _format_rate(loop.rate, loop.error_count))
         yield from percentiles("  Service Time", loop.service_time, "p50 p95 p99 max")
     highest = measured.highest_rate.value
     yield main_fact("Highest Rate", highest_rate_text(measured) if highest else "none")
-    if planned := measured.planned:
-        pace = rate_text(planned.arrivals, require(planned.rate_planned))
+    planned = measured.planned
+    if planned.rate_planned is not None:
+        pace = rate_text(planned.arrivals, planned.rate_planned)
         yield fact(f"{planned.calls} calls planned {pace}", _format_rate(planned.rate_achieved, planned.error_count))
         yield from percentiles("  Response Time", planned.response_time, "p50 p95 p99 max")
 

@@ -338,6 +338,7 @@ class _WorkerMonitor:
 class _InitialState(t.NamedTuple):
     """What the journal and the cluster show before the first poll."""
 
+    observer: Observer  # it remembers the lists, and so notices what a later one omits
     awaited: _Services
     nodes: list[NodeRecord]  # listed only if a service is global
     early: PollResults
@@ -347,19 +348,11 @@ class _InitialState(t.NamedTuple):
 class _Wait:
     """The polling loop. It ends when all containers are running, or there is a reason to give up."""
 
-    def __init__(
-        self,
-        cluster: Cluster,
-        options: Options,
-        reporter: Reporter,
-        observer: Observer,
-        retries: Retries,
-        initial: _InitialState,
-    ) -> None:
+    def __init__(self, cluster: Cluster, options: Options, reporter: Reporter, initial: _InitialState) -> None:
         self._options = options
         self._reporter = reporter
-        self._retries = retries
-        self._observer = observer
+        self._retries = Retries(reporter)
+        self._observer = initial.observer
         self.awaited = initial.awaited
         self.demands, self.stamps = self.awaited.demands_on(initial.nodes)
         self.expected = self.awaited.count_expected(self.demands)
@@ -473,10 +466,8 @@ class _Wait:
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> AwaitResult:
     """Wait for all containers or the deadline. Return the ``await_containers`` module's measurements."""
-    observer = Observer(cluster)
-    retries = Retries(reporter)
-    initial = await _read_initial_state(cluster, options, reporter, observer, retries)
-    wait = _Wait(cluster, options, reporter, observer, retries, initial)
+    initial = await _read_initial_state(cluster, options, reporter)
+    wait = _Wait(cluster, options, reporter, initial)
     await wait.run()
     nodes = await wait.list_final_nodes()
     times = _compute_times(wait.demands, wait.stamps, wait.tracker)
@@ -491,10 +482,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> AwaitRe
     return measured
 
 
-async def _read_initial_state(
-    cluster: Cluster, options: Options, reporter: Reporter, observer: Observer, retries: Retries
-) -> _InitialState:
+async def _read_initial_state(cluster: Cluster, options: Options, reporter: Reporter) -> _InitialState:
     """Journal any lost writes, and find the services to wait for. Raise ValueError if the run has none."""
+    observer, retries = Observer(cluster), Retries(reporter)
     events = list(journal.read(reporter.journal.path))
     awaited = _Services(events, options)
     rollout_sizes = {row["id"]: row["rollouts"][-1][2] for row in service_histories(events) if "rollouts" in row}
@@ -508,7 +498,7 @@ async def _read_initial_state(
         raise no_services(options.run_id)
     nodes = await retries(observer.nodes) if awaited.any_global else []
     capped = any(isinstance(event, Capped) and event.first >= options.first for event in events)
-    return _InitialState(awaited, nodes, from_journal(events, options.owns), capped)
+    return _InitialState(observer, awaited, nodes, from_journal(events, options.owns), capped)
 
 
 def _measurements(

@@ -97,9 +97,9 @@ async def _check_and_claim(cluster: Cluster, view: ClusterView, options: Options
         raise UnlistedLeader(view.unlisted_leader)
     if view.leader is None:
         raise NoLeader(no_leader_message(view, options.leader_timeout))
-    claimant = options.claimant()
+    claimant, now = options.claimant(), require(view.time)
     if claimant:
-        claimant.check((Claim(**claim) for claim in view.claims), require(view.time))
+        claimant.check((Claim(**claim) for claim in view.claims), now)
     for method in options.methods:
         if not await is_implemented(cluster, method):
             raise ValueError(unsupported_message(method))
@@ -113,7 +113,7 @@ async def _check_and_claim(cluster: Cluster, view: ClusterView, options: Options
     if reasons := refusals(view, options):
         raise _Refusal("\n".join(reasons), next(cluster_symptoms(view, options), None))
     if claimant and not options.check_mode:
-        await claimant.take(cluster, require(view.time), retries)
+        await claimant.take(cluster, now, retries)
     result = PreflightResult(memory=memory_needed(view, options), findings=findings(view, options, options.run_id))
     view.claims = ABSENT  # any remaining reservations belong to finished runs
     result.update(view)

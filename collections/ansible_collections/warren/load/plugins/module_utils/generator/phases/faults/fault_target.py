@@ -111,7 +111,7 @@ def _choose_managers(view: ClusterView, options: Options) -> Choice:
     single_manager = len(voters) == 1
     if options.role == "follower" and len(followers) < options.count:
         raise ValueError(
-            f"a fault on {_followers_text(options.count)} needs that many reachable followers, but {leader} has "
+            f"a fault on {_targets_text(options)} needs that many reachable followers, but {leader} has "
             f"{len(followers)}{_besides(options)}: start a cluster of 3 managers, or set warren_load_fault_target to "
             "leader"
         )
@@ -154,7 +154,7 @@ def _choose_workers(view: ClusterView, options: Options) -> Choice:
     ranked = sorted(container_counts.keys() - set(options.hit), key=lambda name: (-container_counts[name], name))
     if len(ranked) < options.count:
         raise ValueError(
-            f"a fault on {_workers_text(options.count)} needs that many ready workers, but there are "
+            f"a fault on {_targets_text(options)} needs that many ready workers, but there are "
             f"{len(ranked)}{_besides(options)}: {ADD_WORKERS}, or lower warren_load_fault_count"
         )
     targets, refusals, notes = ranked[: options.count], [], []
@@ -239,9 +239,5 @@ def _besides(options: Options) -> str:
     return f" besides {all_of(options.hit)}" if options.hit else ""
 
 
-def _followers_text(count: int) -> str:
-    return "a follower" if count == 1 else f"{count} followers"
-
-
-def _workers_text(count: int) -> str:
-    return "a worker" if count == 1 else f"{count} workers"
+def _targets_text(options: Options) -> str:
+    return f"a {options.role}" if options.count == 1 else f"{options.count} {options.role}s"

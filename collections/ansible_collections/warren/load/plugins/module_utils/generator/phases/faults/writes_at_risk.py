@@ -84,9 +84,7 @@ class WritesAtRisk:
         self._writer = Writer(reporter)
         self._max_existing = 0
         self._durations: dict[tuple[str, str], float] = {}  # of each sender's last write
-        self._unlisted: dict[
-            str, WrittenService
-        ] = {}  # acknowledged canaries that the leader has not listed yet, by id
+        self._unlisted: dict[str, WrittenService] = {}  # acknowledged, but not yet listed by the leader; by id
         self._deletable: deque[WrittenService] = deque()
         self._hit_at = math.inf  # when the fault that the writes are now sent for was injected
         self._sending = asyncio.Event()

@@ -18,7 +18,7 @@ from collections import defaultdict
 from ....records.figures import Figure
 from ....records.measurements.rollouts import RolloutResult
 from ....stats.summaries import number
-from ...polling.observing import ENDED, is_running
+from ...polling.observing import ENDED, is_active, is_running
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -70,9 +70,7 @@ class RolloutTarget:
         self.downtime_bound += 0.0 if available_throughout else now - since
         self.available = available
         self._classify_stopped(records)
-        active = [
-            record for record in records if record.desired_state == "running" and record.actual_state not in ENDED
-        ]
+        active = list(filter(is_active, records))
         self.starting = frozenset(record.id for record in active) - available
         self.updated = sum(is_running(record) and self._is_current(record) for record in active)
         self.stopping = sum(
