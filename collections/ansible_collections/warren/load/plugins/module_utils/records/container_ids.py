@@ -11,9 +11,12 @@ import math
 import os
 import time
 import typing as t
+from collections.abc import Sequence
 
 from . import events as ev
 from . import journal
+from .figures import Moment, Whole
+from .record import ABSENT, Record
 from .run_names import is_run_id, run_id_of_failing
 
 if t.TYPE_CHECKING:
@@ -26,22 +29,19 @@ if t.TYPE_CHECKING:
 CLEANUP = "cleanup"
 
 
-class ServiceRow(t.TypedDict, total=False):
-    """The history of one service and its containers, according to the journal.
+class ServiceRow(Record):
+    """A ServiceLog as the cleanup returns it. A Unix time is None if it is unknown, or has not come."""
 
-    See service_histories() for the fields.
-    """
-
-    id: str
-    sent: float | None
-    replicas: int | None
-    deleted: float | None
-    ids: list[str]
-    running: list[tuple[float, int]]
-    probe: bool
-    failing: bool
-    rollouts: list[tuple[float, float | None, int]]
-    retired: list[str]
+    id: str = ABSENT
+    sent: Moment = ABSENT  # when the create was sent
+    replicas: Whole = ABSENT
+    deleted: Moment = ABSENT
+    ids: Sequence[str] = ABSENT
+    running: Sequence[tuple[float, int]] = ABSENT
+    probe: bool = ABSENT
+    failing: bool = ABSENT  # whether its containers are expected to fail
+    rollouts: Sequence[tuple[float, Moment, int]] = ABSENT
+    retired: Sequence[str] = ABSENT
 
 
 class Journaling(t.Protocol):
@@ -78,37 +78,23 @@ class ContainerRecorder:
 
 
 def service_histories(events: Iterable[ev.Event]) -> list[ServiceRow]:
-    """Return the history of each service that had containers, built from a run's journal events.
-
-    Each row has the service's ``id``, its ``replicas`` and its container ``ids``. ``sent`` is when the create request
-    was sent, and ``deleted`` is when the service was deleted. ``running`` has a (time, count) pair for each change in
-    the number of running containers. ``probe`` is true for a probe service, and ``failing`` for a service that is
-    expected to fail.
-
-    For a resized or updated service, ``rollouts`` lists (start time, convergence time, replicas) for each rollout, and
-    ``retired`` lists any containers that the rollouts stopped. Times are Unix times, or None if unknown.
-    """
+    """Return the history of each service that had containers."""
     return [_row(log) for log in ServiceLogs(events).by_id.values() if log.ids]
 
 
 def _row(log: ServiceLog) -> ServiceRow:
-    row = ServiceRow(
+    return ServiceRow(
         id=log.id,
         sent=log.create.t if log.create else None,
         replicas=log.create.replicas if log.create else None,
         deleted=_if_come(log.deleted),
         ids=list(dict.fromkeys(log.ids)),  # two concurrent phases may both have journaled the same container
         running=log.running,
+        probe=log.probe or ABSENT,
+        failing=bool(log.create and run_id_of_failing(log.create.service)) or ABSENT,
+        rollouts=[(began, _if_come(converged), replicas) for began, converged, replicas in log.rollouts] or ABSENT,
+        retired=log.retired or ABSENT,
     )
-    if log.probe:
-        row["probe"] = True
-    if log.create and run_id_of_failing(log.create.service):
-        row["failing"] = True
-    if log.rollouts:
-        row["rollouts"] = [(began, _if_come(converged), replicas) for began, converged, replicas in log.rollouts]
-    if log.retired:
-        row["retired"] = log.retired
-    return row
 
 
 def _if_come(moment: float) -> float | None:
@@ -196,5 +182,5 @@ def ids_by_run(runs_dir: str) -> dict[str, list[str]]:
     names.append(CLEANUP)
     histories = {name: service_histories(journal.read(os.path.join(runs_dir, name, "journal.jsonl"))) for name in names}
     return {
-        name: [container_id for row in rows for container_id in row["ids"]] for name, rows in histories.items() if rows
+        name: [container_id for row in rows for container_id in row.ids] for name, rows in histories.items() if rows
     }

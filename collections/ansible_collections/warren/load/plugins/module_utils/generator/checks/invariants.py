@@ -62,10 +62,7 @@ class Changes(t.NamedTuple):
 
 
 def check(
-    events: Iterable[Event],
-    desired_counts: Mapping[str, int],
-    polled_at: float,
-    spread: Spread | None = None,
+    events: Iterable[Event], desired_counts: Mapping[str, int], polled_at: float, spread: Spread | None = None
 ) -> Invariants:
     """Count the invariant violations in a run's journal.
 

@@ -15,7 +15,7 @@ from collections import Counter, defaultdict
 
 from ...api.errors import WarrenError
 from ...records import defaults, journal
-from ...records.container_ids import service_histories
+from ...records.container_ids import ServiceLogs
 from ...records.events import Capped, Created, CreateSent, Event, WorkersReady
 from ...records.figures import Spread
 from ...records.measurements.services import AwaitResult, IgnoredReports, Scheduler, TimelineRow
@@ -487,7 +487,8 @@ async def _read_initial_state(cluster: Cluster, options: Options, reporter: Repo
     observer, retries = Observer(cluster), Retries(reporter)
     events = list(journal.read(reporter.journal.path))
     awaited = _Services(events, options)
-    rollout_sizes = {row["id"]: row["rollouts"][-1][2] for row in service_histories(events) if "rollouts" in row}
+    logs = ServiceLogs(events).by_id.values()
+    rollout_sizes = {log.id: log.rollouts[-1].replicas for log in logs if log.ids and log.rollouts}
     listed_at = time.time()
     services = await retries(observer.services)
     await lost_writes.record_lost_writes(cluster, reporter, {service.id for service in services}, listed_at)

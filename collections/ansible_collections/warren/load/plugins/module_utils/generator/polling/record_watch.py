@@ -76,11 +76,11 @@ class Changes:
         self.roll = ContainerRecorder(reporter, into)
         events = list(journal.read(self._journal.path))
         rows = service_histories(events)
-        self._known_ids = {container_id for row in rows for container_id in row["ids"]}
-        services = [row for row in rows if row["deleted"] is None]
+        self._known_ids = {container_id for row in rows for container_id in row.ids}
+        services = [row for row in rows if row.deleted is None]
         end_times = container_times(events).ended
-        self._active_ids = {container_id for row in services for container_id in row["ids"]} - end_times.keys()
-        self._running_counts = Counter({row["id"]: row["running"][-1][1] for row in services if row["running"]})
+        self._active_ids = {container_id for row in services for container_id in row.ids} - end_times.keys()
+        self._running_counts = Counter({row.id: row.running[-1][1] for row in services if row.running})
         self._nodes = nodes_of(events)
         self._last_running_at: dict[str, float] = {}  # when each currently running container was last polled, by id
         self._failed: dict[str, float] = {}  # when each ended record of a failing service was last polled, by id

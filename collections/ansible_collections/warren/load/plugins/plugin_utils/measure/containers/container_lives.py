@@ -164,12 +164,10 @@ def container_metrics(
 
 def _read_records(run: RunContainers, measurements: Measurements, generator: str) -> _Records:
     all_services = run.services
-    probe_count = sum(len(row["ids"]) for row in all_services if row.get("probe"))
-    failing_ids = {container for row in all_services if row.get("failing") for container in row["ids"]}
-    containers = run | RunContainers(
-        services=[row for row in all_services if not (row.get("probe") or row.get("failing"))]
-    )
-    service_of = {container: index for index, row in enumerate(containers.services) for container in row["ids"]}
+    probe_count = sum(len(row.ids) for row in all_services if row.probe)
+    failing_ids = {container for row in all_services if row.failing for container in row.ids}
+    containers = run | RunContainers(services=[row for row in all_services if not (row.probe or row.failing)])
+    service_of = {container: index for index, row in enumerate(containers.services) for container in row.ids}
     uptimes = _expected_uptimes(containers, measurements)
     died = _unexpected_changes("ended", service_of, uptimes, containers)
     unreadable = _on_host(generator, run.unreadable)
@@ -218,9 +216,9 @@ def _has_died(life: Life, run: RunContainers) -> bool:
     # Warren may mark a container as ended during a fault, although the worker stops it only afterwards.
     earliest_end = min(life.end, run.records.ended.get(life.id, math.inf))
     return (
-        life.end < (service["deleted"] or math.inf)
+        life.end < (service.deleted or math.inf)
         and not _is_excused(life.id, earliest_end, run)
-        and life.id not in service.get("retired", ())
+        and life.id not in service.retired
     )
 
 
@@ -282,8 +280,8 @@ def _end_after_its_cause(life: Life, run: RunContainers, uncertainty: float) -> 
     service, end = run.services[life.service], life.end
     if end is None:
         return life
-    rollouts = service.get("rollouts", ()) if life.id in service.get("retired", ()) else ()
-    causes = (service["deleted"] or math.inf, _excused_period(life.id, run)[0], *(rollout[0] for rollout in rollouts))
+    rollouts = service.rollouts if life.id in service.retired else ()
+    causes = (service.deleted or math.inf, _excused_period(life.id, run)[0], *(rollout[0] for rollout in rollouts))
     return dataclasses.replace(life, end=min((at for at in causes if end < at <= end + uncertainty), default=end))
 
 
@@ -363,11 +361,11 @@ def _expected_uptimes(run: RunContainers, measurements: Measurements) -> dict[in
     last_poll = math.inf if run.time is None else math.nextafter(run.time, math.inf)  # include that poll
     uptimes = {}
     for index, row in enumerate(run.services):
-        until = min(last_poll, row["deleted"] or math.inf)
-        peak_running = max((count for at, count in row["running"] if at <= until), default=0)
-        if replicas_due := min(peak_running, row["replicas"] or peak_running):
-            since = next(at for at, count in row["running"] if count >= replicas_due)
-            rollouts = tuple((began, end or math.inf, replicas) for began, end, replicas in row.get("rollouts", ()))
+        until = min(last_poll, row.deleted or math.inf)
+        peak_running = max((count for at, count in row.running if at <= until), default=0)
+        if replicas_due := min(peak_running, row.replicas or peak_running):
+            since = next(at for at, count in row.running if count >= replicas_due)
+            rollouts = tuple((began, end or math.inf, replicas) for began, end, replicas in row.rollouts)
             uptimes[index] = ExpectedUptime(replicas_due, max(since, await_end), until, rollouts)
     return uptimes
 
@@ -388,13 +386,13 @@ def _unexpected_changes(
         for container, at in (run.records.came if event == "came" else run.records.ended).items()
         if (index := service_of.get(container, -1)) in uptimes
         and at > uptimes[index].since
-        and container not in run.services[index].get("retired", ())
+        and container not in run.services[index].retired
         and not (event == "came" and any(began <= at <= end for began, end, _replicas in uptimes[index].rollouts))
-        and at < (run.services[index]["deleted"] or math.inf)
+        and at < (run.services[index].deleted or math.inf)
         # A new container may be the replacement of any other of its service.
         and not any(
             _is_excused(candidate, at, run)
-            for candidate in (run.services[index]["ids"] if event == "came" else [container])
+            for candidate in (run.services[index].ids if event == "came" else [container])
         )
     }
 
@@ -418,7 +416,7 @@ def _min_running(
     # An excused container counts as running for as long as it may be missing.
     excused_steps = {index: _excused_steps(run.services[index], run) for index in uptimes}
     missing = _max_missing(
-        {index: _changes(run.services[index]["running"]) + excused_steps[index] for index in uptimes}, uptimes
+        {index: _changes(run.services[index].running) + excused_steps[index] for index in uptimes}, uptimes
     )
     if lives is not None:
         steps: dict[int, list[Step]] = defaultdict(list)
@@ -444,7 +442,7 @@ def _min_running(
 
 def _excused_steps(service: ServiceRow, run: RunContainers) -> list[Step]:
     """Return count changes that add each excused container of a service for its excused period."""
-    periods = (_excused_period(container, run) for container in service["ids"])
+    periods = (_excused_period(container, run) for container in service.ids)
     return [step for since, until in periods if since < math.inf for step in ((since, 1), (until, -1))]
 
 
@@ -516,9 +514,7 @@ def _replacement_delays(lives: list[Life], services: t.Sequence[ServiceRow]) -> 
     start_times: dict[int, list[float]] = defaultdict(list)
     for life in lives:
         start_times[life.service].append(life.start or 0.0)
-    replacement_starts = {
-        index: sorted(times)[services[index]["replicas"] or 0 :] for index, times in start_times.items()
-    }
+    replacement_starts = {index: sorted(times)[services[index].replicas or 0 :] for index, times in start_times.items()}
     ends = sorted((life.end, life.id, life.service) for life in lives if life.end is not None)
     return {
         container: start - end
@@ -560,6 +556,6 @@ def _start_delays(lives: list[Life], services: t.Sequence[ServiceRow], measureme
     return [
         life.start - sent
         for life in lives
-        if life.start is not None and life.start <= await_end and (sent := services[life.service]["sent"]) is not None
-        if all(life.start < began for began, _end, _replicas in services[life.service].get("rollouts", ()))
+        if life.start is not None and life.start <= await_end and (sent := services[life.service].sent) is not None
+        if all(life.start < began for began, _end, _replicas in services[life.service].rollouts)
     ]

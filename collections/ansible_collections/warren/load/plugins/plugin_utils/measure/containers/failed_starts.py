@@ -96,7 +96,7 @@ def _logged_reasons(logs: list[WorkerLog], run: RunContainers, *, certain: bool)
 
     Other people's containers and services that are meant to fail are ignored.
     """
-    own_ids = {container[:ID_CHARS] for row in run.services if not row.get("failing") for container in row["ids"]}
+    own_ids = {container[:ID_CHARS] for row in run.services if not row.failing for container in row.ids}
     by_reason: dict[str, Counter[str]] = {}
     for log in logs:
         for reason in (reason for reason in log.reasons if reason.certain == certain):

@@ -37,13 +37,7 @@ Row = dict[str, t.Any]
 Points = list[tuple[float, float]]
 
 # Errors caused by malformed data.
-MALFORMED_DATA_ERRORS = (
-    ArithmeticError,
-    AttributeError,
-    LookupError,
-    TypeError,
-    ValueError,
-)
+MALFORMED_DATA_ERRORS = (ArithmeticError, AttributeError, LookupError, TypeError, ValueError)
 MAX_TIME_BINS = 300  # maximum number of bins on the time axis
 LONGEST_RUN = 90 * 86400.0  # in seconds; timestamps further than this into a run are treated as corrupt
 GAUGES = ("go_goroutines", "cpu_busy_s", "process_resident_memory_bytes", "process_cpu_seconds_total")
