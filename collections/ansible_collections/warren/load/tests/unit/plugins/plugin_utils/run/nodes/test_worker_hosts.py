@@ -142,7 +142,8 @@ def test_a_worker_that_warren_loses_fails_the_run_unless_its_host_is_excused(tas
     state.cleanup = {"measurements": {"invariants": {"workers_ready": at_end}}}
     results = [{"failed": True, "unreachable": True, "item": {"host": name, "processes": []}} for name in unreachable]
     state.collected["localhost"] = {"removals": [], "samplers": results, "profilers": []}
-    assert CollectedMeasurements(tasks.run()).measurements["workers"] == {"lost": len(lost), "lost_names": lost}
+    measurements = CollectedMeasurements(tasks.run()).recorded.measure()["measurements"]
+    assert measurements["workers"] == {"lost": len(lost), "lost_names": lost}
 
 
 @pytest.mark.parametrize(("processes", "needed"), [([], True), ([{"name": "worker-1"}], False)])
