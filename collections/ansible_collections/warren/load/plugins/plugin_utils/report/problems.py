@@ -129,8 +129,7 @@ class _Unsorted:
             # Whatever else went wrong may follow from the broken test bed.
             failure = Finding("test-bed", "problem", test_bed.failure, advice=test_bed.remedy)
             return [CauseGroup(verdict, self._rows, self._take(lambda finding: finding.severity == "problem"), failure)]
-        failures = [part for group in self._failures() for part in _by_site(group, self._document)]
-        groups = [*self._listed_defects(), *failures, *self._start_crashes()]
+        groups = [*self._listed_defects(), *self._failures(), *self._start_crashes()]
         groups += self._undecided("invalid")
         if doubtful := [group for group in groups if any(row["verdict"] == "invalid" for row in group.rows)]:
             doubtful[-1].in_doubt = True
@@ -227,7 +226,7 @@ class _Unsorted:
         merged: dict[int, list[Judgement]] = {}
         for rows in self._by_cause(self._take_rows(lambda row: row["verdict"] == "fail")):
             merged.setdefault(id(next(iter(self._causes_of(rows)), rows)), []).extend(rows)
-        return [self._with_undecided(rows) for rows in merged.values()]
+        return [group for rows in merged.values() for group in _by_site(self._with_undecided(rows), self._document)]
 
     def _with_undecided(self, rows: list[Judgement]) -> CauseGroup:
         best_cause = self._causes_of(rows)[:1]
