@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import dataclasses
-import math
 import re
 import typing as t
 
@@ -59,6 +58,8 @@ CATALOG = {
     for measure in sorted((*_PHASE_MEASURES, *_COMMON_MEASURES, SEND_LAG), key=lambda measure: measure.row)
 }
 
+# The paths whose values in a capacity search depend on the load that it reached.
+_OF_THE_LOAD = ("resources.", "published.", "cost.manager_", "cost.worker_")
 # The statistics of times that a few slow calls can dominate. The rate of calls made one by one is 1 / their mean.
 _TAILS = ("p90", "p95", "p99", "p999", "max", "mean", "rate")
 # Built-in objectives whose verdicts are compared, but not their values.
@@ -78,20 +79,16 @@ def readings(document: Results) -> dict[Measure, float]:
     """Return a run's value for each measure in CATALOG, and for each objective that has an upper or lower limit."""
     by_measure: dict[Measure, float] = {}
     measurements = document["measurements"]
-    is_capacity_search = bool(measurements.capacity)
     for measure, paths in CATALOG.items():
-        if is_capacity_search and paths[-1].startswith(
-            ("resources.", "published.", "cost.manager_", "cost.worker_")
-        ):  # these depend on the load reached
+        if measurements.capacity and paths[-1].startswith(_OF_THE_LOAD):
             continue
         values = (_in_unit(lookup(measurements, path), measure.unit) for path in paths)
         if (value := next((reading for reading in values if reading is not None and reading >= 0), None)) is not None:
             by_measure[measure] = value
     for entry in compared_objectives(document):
-        if (objective_measure := _objective_measure(entry)) and (
-            value := _in_unit(entry, objective_measure.unit)
-        ) is not None:
-            by_measure[objective_measure] = value
+        of_objective = _objective_measure(entry)
+        if of_objective and (value := _in_unit(entry, of_objective.unit)) is not None:
+            by_measure[of_objective] = value
     return by_measure
 
 
@@ -113,7 +110,7 @@ def derives_from(name: str, ids: t.Iterable[str]) -> bool:
 
 
 def _objective_measure(entry: Judgement) -> Measure | None:
-    name, label = str(entry["id"]), str(entry["label"])
+    name, label = entry["id"], entry["label"]
     stem = name
     if step := re.search(r" \(([\w-]+)\)$", label):  # the objective is applied to one of several steps of a phase
         stem = name.removesuffix("-" + step[1].replace("_", "-"))
@@ -128,16 +125,16 @@ def _objective_measure(entry: Judgement) -> Measure | None:
     return Measure(
         name,
         label,
-        str(entry["unit"]),
+        entry["unit"],
         higher_is_better=entry["direction"] == "above",
         limit=abs(entry["limit"] or 0),
         signed=entry.get("statistic") in ("trend", "slope"),
-        tail=entry.get("statistic") in _TAILS and dimension(str(entry["unit"])) in ("time", "rate"),
+        tail=entry.get("statistic") in _TAILS and dimension(entry["unit"]) in ("time", "rate"),
     )
 
 
 def _in_unit(entry: object, unit: str) -> float | None:
     value = value_of(entry)
-    if value is None or not math.isfinite(value):
+    if value is None:
         return None
     return convert(value, str(entry.get("unit") or unit), unit) if isinstance(entry, dict) else value

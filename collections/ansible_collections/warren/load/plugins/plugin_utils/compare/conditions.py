@@ -66,15 +66,15 @@ _CONDITION_OF_SETTING["latency_seconds"] = _CONDITION_OF_SETTING["latency_rate"]
 
 def conditions(document: Results) -> dict[str, str]:
     """Return the conditions of a run by name, omitting those that the run did not record."""
-    hosts, recorded = _hosts(document), _recorded(document)
+    hosts, recorded = sorted(host.text for host in machines(document)), _recorded(document)
     other_settings = {
         name: text for name, text in _settings(document).items() if _CONDITION_OF_SETTING.get(name) not in recorded
     }
     return recorded | {
-        "marks": ", ".join(sorted(map(str, document["run"].get("marks") or ()))),
+        "marks": ", ".join(sorted(document["run"]["marks"])),
         **({"hosts": "; ".join(hosts)} if hosts else {}),
         **{f"warren_load_{name}": text for name, text in other_settings.items()},
-        **{f"content of {name}": digest for name, digest in _digests(document).items()},
+        **{f"content of {name}": digest for name, digest in document["run"].get("digests", {}).items()},
     }
 
 
@@ -145,17 +145,13 @@ def _sentence(name: str, before: str, after: str) -> str:
 
 def _settings(document: Results) -> dict[str, str]:
     """Return the run's non-default settings. File settings that are compared by checksum are omitted."""
-    settings = (document["run"].get("settings") or {}).items()
-    skipped = _IGNORED | _digests(document).keys()
+    settings = document["run"].get("settings", {}).items()
+    skipped = _IGNORED | document["run"].get("digests", {}).keys()
     return {
         name: _format_value(value) or json.dumps(value, sort_keys=True)
         for name, value in settings
         if name not in skipped
     }
-
-
-def _digests(document: Results) -> dict[str, str]:
-    return {str(name): str(digest) for name, digest in (document["run"].get("digests") or {}).items()}
 
 
 def _setting_differences(base: Results, new: Results, compared_conditions: t.Collection[str]) -> Iterator[str]:
@@ -165,7 +161,7 @@ def _setting_differences(base: Results, new: Results, compared_conditions: t.Col
     for name in sorted(before.keys() | after.keys()):
         if before.get(name) != after.get(name) and _CONDITION_OF_SETTING.get(name) not in compared_conditions:
             yield _sentence(f"warren_load_{name}", before.get(name, "the default"), after.get(name, "the default"))
-    before, after = _digests(base), _digests(new)
+    before, after = base["run"].get("digests", {}), new["run"].get("digests", {})
     for name in sorted(before.keys() | after.keys()):
         if before.get(name) != after.get(name) and _CONDITION_OF_SETTING.get(name) not in compared_conditions:
             yield f"Not the same content of warren_load_{name}."
@@ -173,13 +169,15 @@ def _setting_differences(base: Results, new: Results, compared_conditions: t.Col
 
 def _services_file_differences(base: Results, new: Results) -> Iterator[str]:
     """The digest of a workload leaves out values and commands, so only the file's checksum shows that they changed."""
-    checksums = {_digests(run).get("services_file") for run in (base, new) if _SERVICES in _recorded(run)}
+    checksums = {
+        run["run"].get("digests", {}).get("services_file") for run in (base, new) if _SERVICES in _recorded(run)
+    }
     if len(checksums - {None}) > 1:
         yield "Not the same content of warren_load_services_file."
 
 
 def _mark_differences(base: Results, new: Results) -> Iterator[str]:
-    marks = [set(document["run"].get("marks") or []) for document in (base, new)]
+    marks = [set(document["run"]["marks"]) for document in (base, new)]
     for mark in sorted(marks[0] ^ marks[1]):
         yield f"Only the {'base' if mark in marks[0] else 'new run'} carries the mark {mark}."
 
@@ -221,10 +219,6 @@ def machines(document: Results) -> tuple[Machine, ...]:
         kind = (role, system, kernel, str(value_of(host.get("cores"))), str(host.get("cpu_model")))
         hosts.append(Machine(kind, value_of(host.get("memory")) or 0, f"{role}: {host_text(host)}"))
     return tuple(sorted(hosts))
-
-
-def _hosts(document: Results) -> list[str]:
-    return sorted(host.text for host in machines(document))
 
 
 def _host_differences(base: Results, new: Results) -> Iterator[str]:

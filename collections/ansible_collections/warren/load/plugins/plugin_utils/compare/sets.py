@@ -110,14 +110,14 @@ def _runs(results_dir: str, name: str) -> list[Path]:
 def was_aborted(document: Results) -> bool:
     """Return whether a run ended before finishing its steps. Its verdict may be "fail" rather than "error"."""
     run = document["run"]
-    failed = any(phase["status"] == "failed" for phase in run.get("phases") or ())
+    failed = any(phase["status"] == "failed" for phase in run["phases"])
     return failed or bool(run.get("incomplete")) or document["judgement"]["verdict"] == "error"
 
 
 def abort_reason(document: Results) -> str:
     """Return why a run was aborted, which is usually the error of its first failed phase."""
     run = document["run"]
-    failed = (phase for phase in run.get("phases") or () if phase["status"] == "failed" and phase.get("error"))
+    failed = (phase for phase in run["phases"] if phase["status"] == "failed" and phase.get("error"))
     # A round has only one phase.
     errors = (
         str(phase["error"]) if phase["name"] == "round" else f"in the phase {phase['name']}, {phase['error']}"

@@ -40,15 +40,14 @@ def excuse(document: Results) -> Excused:
             misses.append((row, defect))
         else:
             unexcused.append(row)
-    failed_phases = [phase["name"] for phase in document["run"]["phases"] if phase["status"] == "failed"]
-    unexplained_phases = [
-        phase
-        for phase in failed_phases
-        if not any(cause_table.explains(f"defect {defect}", causes.failed_phase(phase)) for _row, defect in misses)
-    ]
     if not misses or document["run"].get("incomplete"):
         return Excused(document, [], defects)
-    explained_phases = set(failed_phases).difference(unexplained_phases)
+    failed_phases = [phase["name"] for phase in document["run"]["phases"] if phase["status"] == "failed"]
+    explained_phases = {
+        phase
+        for phase in failed_phases
+        if any(cause_table.explains(f"defect {defect}", causes.failed_phase(phase)) for _row, defect in misses)
+    }
     judgement = judge_again(document, [row["id"] for row, _defect in misses], explained_phases)
     unexcused_objectives = set(map(cause_evidence.objective_id, unexcused))
     excused_objectives = {cause_evidence.objective_id(row) for row, _defect in misses} - unexcused_objectives

@@ -18,7 +18,7 @@ from ..display.blocks import Note, Section, Table
 from ..display.columns import WIDTH, Line, clean, pad, width, with_command, wrap
 from ..display.wording import display_path
 from ..report import reports, wording
-from ..report.banner import logs_lines, problem_lines, render
+from ..report.banner import logs_lines, problem_lines, render, summary_lines
 from ..report.html.layout import report_page
 from ..report.junit import current_suite
 from ..report.model import CaseState, JUnitCase, Report
@@ -118,7 +118,7 @@ def _caveats(plan: Qualification, parts: Sequence[PartResult]) -> Iterator[str]:
     load_audits = (part.run.document.get("audit") for part in parts if part.run and part.name == LOAD)
     if any(reservation("pass", audit) for audit in load_audits):
         yield "The generator was not fit to measure, so the latencies may be too high."
-    marks = {mark for part in parts if part.run for mark in part.run.document["run"].get("marks") or ()}
+    marks = {mark for part in parts if part.run for mark in part.run.document["run"]["marks"]}
     if "simulator" in marks:
         yield wording.MARK_SENTENCES["simulator"]
     elif "hollow" in marks and (
@@ -228,8 +228,7 @@ def lines(card: Scorecard, path: str, columns: int = WIDTH) -> list[Line]:
         [line for text in card.caveats for line in with_command(text, "", "", columns, "mark")],
         [[("Verdict: ", ""), (card.headline, card.style)], *with_command(card.sentence, "", "  ", columns)],
     ]
-    title: Line = [(f"━━ {card.title} ".ljust(columns, "━"), "title")]
-    body = [line for block in blocks if block for line in ([], *block)]
+    title, *body = summary_lines(card.title, blocks, columns)
     logs = logs_lines(card, PurePath(path).parent)
     return [title, *with_command(card.subject, "", "", columns), *body, *logs, [(f"Report: {clean(path)}", "")]]
 

@@ -23,7 +23,7 @@ from .content import content
 from .wording import FINDING_SIGNS, MARK_SENTENCES, SIGNS
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Callable, Iterable, Iterator
 
     from ..display.blocks import Fact, Table
     from .model import Problem, Report, ReportedObjective
@@ -65,7 +65,10 @@ def report_lines(report: Report, path: str = "", label: str = "Report:") -> list
         _caveats(report),
         *map(problem_lines, report.problems),
         *map(section_lines, (*report.sections, *report.figures)),
-        *(block(report) for block in _BLOCKS),
+        _objectives(report),
+        _advice(report),
+        _findings(report),
+        section_lines(Section("environment", "Environment", report.environment)) if report.environment else (),
         _command(report.command),
         _verdict(report, path, label),
     ]
@@ -73,6 +76,12 @@ def report_lines(report: Report, path: str = "", label: str = "Report:") -> list
     for block in filter(None, map(list, blocks)):
         lines += [[], *block]
     return [*lines, rule]
+
+
+def summary_lines(title: str, blocks: Iterable[Iterable[Line]], columns: int) -> list[Line]:
+    """Return a summary: its title, and after a blank line each block that is not empty."""
+    body = [line for block in map(list, blocks) if block for line in ([], *block)]
+    return [[(f"━━ {title} ".ljust(columns, "━"), "title")], *body]
 
 
 def _caveats(report: Report) -> Iterator[Line]:
@@ -256,11 +265,6 @@ def _findings(report: Report) -> Iterator[Line]:
             yield from with_command(because, command, "    ", style="dim")
 
 
-def _environment(report: Report) -> Iterator[Line]:
-    if report.environment:
-        yield from section_lines(Section("environment", "Environment", report.environment))
-
-
 def _command(command: str) -> Iterator[Line]:
     if command:
         yield [("Repeat the Run:", "")]
@@ -279,6 +283,3 @@ def _verdict(report: Report, path: str, label: str) -> Iterator[Line]:
             yield [(prefix.rstrip(), "dim")]
             prefix = "  "
         yield [(prefix + clean(path), "dim")]
-
-
-_BLOCKS = (_objectives, _advice, _findings, _environment)

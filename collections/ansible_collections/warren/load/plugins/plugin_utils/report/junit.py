@@ -38,7 +38,7 @@ from .banner import problem_lines
 from .banner import render as render_lines
 from .content import run_problems
 from .model import CaseState, JUnitCase, Problem, Suite
-from .wording import audit_text, sentence, why_skipped
+from .wording import audit_text, limit_sign, sentence, why_skipped
 
 try:
     from junit_xml import TestCase, TestSuite
@@ -174,7 +174,7 @@ def suite_properties(document: Results, folder: str = "") -> dict[str, str]:
         "replicas": run.get("replicas"),
         "seed": run.get("seed"),
         "dialect": run.get("dialect"),
-        "marks": " ".join(run.get("marks") or []),
+        "marks": " ".join(run["marks"]),
         "program": program.get("name"),
         "program_sha256": program.get("sha256"),
         "program_version": program.get("version"),
@@ -190,20 +190,12 @@ def document_cases(document: Results, folder: str = "") -> list[JUnitCase]:
     judgement = document["judgement"]
     cases = []
     for phase in document["run"]["phases"]:
-        state = _STATE_OF_PHASE.get(str(phase.get("status")), "skipped")
-        message = str(phase.get("error") or "") or ("the phase was not reached" if state == "skipped" else "")
+        state = _STATE_OF_PHASE.get(phase["status"], "skipped")
+        message = phase.get("error") or ("the phase was not reached" if state == "skipped" else "")
         if state == "skipped" and "skipped_for" in phase:
             message = why_skipped(phase["skipped_for"], phase.get("spoiled_by", ""))
-        cases.append(
-            JUnitCase(
-                PHASES,
-                str(phase.get("name")),
-                state,
-                float(phase.get("duration") or 0.0),
-                "phase-failed" if state == "error" else "",
-                message if state != "passed" else "",
-            )
-        )
+        kind, seconds = "phase-failed" if state == "error" else "", phase.get("duration") or 0.0
+        cases.append(JUnitCase(PHASES, phase["name"], state, seconds, kind, message if state != "passed" else ""))
     if crashes := start_crashes.distinct(document["measurements"]):
         stacks = "\n\n".join(map(start_crashes.text, crashes))
         cases.insert(0, JUnitCase(PHASES, "start-up", "error", 0.0, "crash", start_crashes.title(crashes[0]), stacks))
@@ -224,8 +216,8 @@ def document_cases(document: Results, folder: str = "") -> list[JUnitCase]:
 
 def report_output(document: Results, folder: str) -> str:
     """Return the output text of the JUnit test case "report": the verdict, the findings and the results folder."""
-    lines = [str(document["judgement"]["summary"]), f"Generator: {audit_text(document)}"]
-    lines += [str(finding["sentence"]) for finding in document["findings"]]
+    lines = [document["judgement"]["summary"], f"Generator: {audit_text(document)}"]
+    lines += [finding["sentence"] for finding in document["findings"]]
     return "\n".join([*lines, f"Results: {_in_project(folder)}"] if folder else lines)
 
 
@@ -269,22 +261,18 @@ def objective_case(judgement: Judgement, problem: Problem | None = None) -> JUni
 
 
 def _value_text(judgement: Judgement) -> str:
-    if shown := judgement.get("shown"):
-        return str(shown)
-    value = judgement.get("value")
-    if isinstance(value, (int, float)):
-        return quantity(value, str(judgement.get("unit", "")))
-    return "not measured"
+    value = judgement["value"]
+    return judgement.get("shown") or ("not measured" if value is None else quantity(value, judgement["unit"]))
 
 
 def _objective_message(judgement: Judgement, value_text: str) -> str:
     """Return the message of an objective that did not pass: its note, or else its value, limit and level."""
-    limit_text = _limit_text(judgement)
-    if note := judgement.get("note"):
-        return f"{judgement['verdict']}: {note}"
-    if judgement.get("limit") is None:
-        return f"{value_text}, level {judgement.get('level')}"
-    return f"{judgement.get('statistic')} {value_text}, limit {limit_text}, level {judgement.get('level')}"
+    if judgement["note"]:
+        return f"{judgement['verdict']}: {judgement['note']}"
+    if judgement["limit"] is None:
+        return f"{value_text}, level {judgement['level']}"
+    limit = f"{limit_sign(judgement)} {quantity(judgement['limit'], judgement['unit'])}"
+    return f"{judgement['statistic']} {value_text}, limit {limit}, level {judgement['level']}"
 
 
 def _problem_message(judgement: Judgement, problem: Problem, state: CaseState) -> str:
@@ -292,8 +280,7 @@ def _problem_message(judgement: Judgement, problem: Problem, state: CaseState) -
     message = problem.title if problem.objectives[0] == judgement["id"] else f"{miss_text(judgement)}."
     if state == "failure":
         return message
-    note = str(judgement.get("note") or "")
-    return f"{judgement['verdict']}: {message} {sentence(note, capital=True)}"
+    return f"{judgement['verdict']}: {message} {sentence(judgement['note'], capital=True)}"
 
 
 def _value_lines(judgement: Judgement, value_text: str) -> t.Iterator[str]:
@@ -301,23 +288,17 @@ def _value_lines(judgement: Judgement, value_text: str) -> t.Iterator[str]:
     yield f"value      {value_text}"
     if judgement.get("by"):
         yield f"decided by {judgement['by']}"
-    low = judgement.get("low")
-    high = judgement.get("high")
-    if low is not None or high is not None:
-        yield f"interval   {_bound_text(low)} to {_bound_text(high)} {judgement.get('unit', '')} (95 %)"
+    if (bounds := (judgement["low"], judgement["high"])) != (None, None):
+        low, high = ("?" if bound is None else number(bound) for bound in bounds)
+        yield f"interval   {low} to {high} {judgement['unit']} (95 %)"
     if judgement.get("n") is not None:
         yield f"samples    {judgement['n']}"
 
 
-def _bound_text(bound: object) -> str:
-    return number(bound) if isinstance(bound, (int, float)) else "?"
-
-
 def _verdict_lines(judgement: Judgement) -> t.Iterator[str]:
     """Yield the lines that give the limits, and how the value was judged against them."""
-    limits = judgement.get("limits") or {}
-    for level, bound in limits.items():
-        yield f"{level:<11}{number(bound)} {judgement.get('unit', '')}"
+    for level, bound in judgement["limits"].items():
+        yield f"{level:<11}{number(bound)} {judgement['unit']}"
     yield f"level      {judgement.get('level') or 'none'}"
     yield f"verdict    {judgement['verdict']}"
     yield f"source     {judgement.get('source')}"
@@ -330,16 +311,6 @@ def _objective_properties(judgement: Judgement) -> dict[str, str]:
         key: "" if judgement.get(key) is None else str(judgement.get(key))
         for key in ("level", "verdict", "value", "unit", "limit", "statistic")
     }
-
-
-def _limit_text(judgement: Judgement) -> str:
-    limit = judgement.get("limit")
-    if not isinstance(limit, (int, float)):
-        return "none"
-    sign = {"below": "<", "above": ">", "equal": "="}.get(str(judgement.get("direction")), "")
-    if judgement.get("inclusive") and sign in "<>":
-        sign += "="
-    return f"{sign} {quantity(limit, str(judgement.get('unit', '')))}"
 
 
 def _test_case(case: JUnitCase) -> TestCase:

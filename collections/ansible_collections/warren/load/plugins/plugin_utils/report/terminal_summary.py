@@ -12,7 +12,7 @@ from ...module_utils.judge.cause_table import SLOW_HARDWARE
 from ...module_utils.text.units import pluralize
 from ..display.columns import WIDTH, clean, pad, width, with_command, wrap
 from ..explain.findings.evidence import BUSY, CLEANUP, NOTICE
-from .banner import logs_lines, problem_lines
+from .banner import logs_lines, problem_lines, summary_lines
 from .problem_text import MAX_EVIDENCE
 from .wording import FINDING_SIGNS
 
@@ -43,11 +43,10 @@ def summary(report: Report, path: str = "", columns: int = WIDTH) -> list[Line]:
         *(block(report, columns) for block in (_objectives, _warnings, _caveats)),
         verdict,
     )
-    title: Line = [(f"━━ {report.terminal_title} ".ljust(columns, "━"), "title")]
-    lines = [line for block in map(list, blocks) if block for line in ([], *block)]
+    lines = summary_lines(report.terminal_title, blocks, columns)
     if report.problems:  # drop the blank line, so that a script finds the cause in the title's paragraph
-        del lines[:1]
-    return [title, *lines]
+        del lines[1]
+    return lines
 
 
 def _text(text: str, prefix: str, columns: int, style: str = "", below: str = "  ") -> list[Line]:

@@ -151,12 +151,12 @@ def seconds_text(low: float | None, high: float | None) -> str:
 def limit_text(entry: Judgement, level: str) -> str:
     """Format an objective's limit for a level, without the unit. Empty if the level has no limit."""
     limit = entry["limits"].get(level)
-    if limit is None:
-        return ""
+    return "" if limit is None else f"{limit_sign(entry)} {number(limit)}"
+
+
+def limit_sign(entry: Judgement) -> str:
     sign = {"below": "<", "above": ">", "equal": "="}[entry["direction"]]
-    if entry["inclusive"] and entry["direction"] != "equal":
-        sign += "="
-    return f"{sign} {number(limit)}"
+    return f"{sign}=" if entry["inclusive"] and sign != "=" else sign
 
 
 def mark_sentence(mark: str, document: Results, *, advise: bool = True) -> str:
@@ -293,4 +293,6 @@ def _dimension(unit: str) -> str:
 
 def why_skipped(step: str, spoiled_by: str) -> str:
     """Say why a step was skipped after ``step``. ``spoiled_by`` is the objective that the run had missed, if any."""
-    return f"the run had already missed {spoiled_by}" if spoiled_by else f"{step} gave up on the containers that it needs"
+    return (
+        f"the run had already missed {spoiled_by}" if spoiled_by else f"{step} gave up on the containers that it needs"
+    )

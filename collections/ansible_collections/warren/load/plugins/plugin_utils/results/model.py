@@ -16,7 +16,7 @@ from ...module_utils.records.figures import Figure, Megabytes
 from ...module_utils.records.measurements import tree
 from ...module_utils.records.measurements.services import CleanupResult
 from ...module_utils.records.shapes import Doc
-from .history_entries import ExampleHistory as ExampleHistory  # noqa: PLC0414
+from .history_entries import ExampleHistory
 
 Measurements = dict[str, object]
 """A tree of measurements, whose keys depend on the phases. Read it with the functions in measurement.py."""
@@ -37,22 +37,20 @@ class PhaseRow(t.TypedDict):
     ]
 
 
-class RunCommand(t.TypedDict):
+class RunCommand(t.TypedDict, total=False):
     """The arguments of ansible-playbook. Absent in older results and in those of a killed run."""
 
-    playbooks: list[str]
-    inventory: list[str]
-    settings: t.Annotated[dict[str, object], Doc("The extra variables that are settings, without secrets.")]
-    options: t.NotRequired[t.Annotated[list[str], Doc("The options for logging in, such as --user.")]]
-    variables: t.NotRequired[
-        t.Annotated[
-            dict[str, object],
-            Doc("Ansible's own extra variables, without secrets. A key @FILE stands for a file of variables."),
-        ]
+    playbooks: t.Required[list[str]]
+    inventory: t.Required[list[str]]
+    settings: t.Required[t.Annotated[dict[str, object], Doc("The extra variables that are settings, without secrets.")]]
+    options: t.Annotated[list[str], Doc("The options for logging in, such as --user.")]
+    variables: t.Annotated[
+        dict[str, object],
+        Doc("Ansible's own extra variables, without secrets. A key @FILE stands for a file of variables."),
     ]
-    folder: t.NotRequired[t.Annotated[str, Doc("The folder in which the command ran.")]]
-    root: t.NotRequired[t.Annotated[bool, Doc("Whether root ran it.")]]
-    state_home: t.NotRequired[t.Annotated[str, Doc("The XDG_STATE_HOME that root got through sudo.")]]
+    folder: t.Annotated[str, Doc("The folder in which the command ran.")]
+    root: t.Annotated[bool, Doc("Whether root ran it.")]
+    state_home: t.Annotated[str, Doc("The XDG_STATE_HOME that root got through sudo.")]
 
 
 class RunDescription(t.TypedDict, total=False):

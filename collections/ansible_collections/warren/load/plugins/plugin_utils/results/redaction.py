@@ -67,11 +67,8 @@ def _secret_values(value: dict[str, object] | t.Sequence[object], depth: int) ->
 
 
 def _collect_texts(value: object, texts: list[str]) -> None:
-    if isinstance(value, dict):
-        for entry in value.values():
-            _collect_texts(entry, texts)
-    elif isinstance(value, (list, tuple)):
-        for entry in value:
+    if isinstance(value, (dict, list, tuple)):
+        for entry in value.values() if isinstance(value, dict) else value:
             _collect_texts(entry, texts)
     elif isinstance(value, str):
         texts.append(value)  # with Ansible's tags, so that a vaulted value can be passed on encrypted

@@ -40,8 +40,6 @@ MIN_OVERLAP_SECONDS = 10.0  # a CPU profile must overlap the latency step this l
 Stack = tuple["Frame", ...]  # the outermost call first
 
 _MONITORING = re.compile(OBSERVER_FUNCTIONS)
-_DAMAGE = (ValueError, LookupError, TypeError, AttributeError, ArithmeticError)
-
 # A sample file without a "method" column is identified by a column that only that kind of file has.
 _METHOD_BY_COLUMN = {"attempts": "CreateService", "service_id": "DeleteService"}
 _MOST_WARM_UP_CALLS = 1_000_000
@@ -80,14 +78,14 @@ def read_usage(folder: Path, *, heap: bool = False) -> tuple[dict[tuple[str, str
     """
     try:
         document = load(folder / "results.json", masked=False)
-        if program_of(document).get("simulator"):
-            return {}, ["the simulator has no profiles"]
-        rows_by_kind: dict[str, dict[str, list[Capture]]] = {}
-        for row in document["measurements"].profiles.captures:
-            if row.kind in PROCESSES:
-                rows_by_kind.setdefault(PROCESSES[row.kind], {}).setdefault(row.process, []).append(row)
-    except (ResultsError, *_DAMAGE):
+    except ResultsError:
         return {}, ["results.json is missing or damaged"]
+    if program_of(document).get("simulator"):
+        return {}, ["the simulator has no profiles"]
+    rows_by_kind: dict[str, dict[str, list[Capture]]] = {}
+    for row in document["measurements"].profiles.captures:
+        if row.kind in PROCESSES:
+            rows_by_kind.setdefault(PROCESSES[row.kind], {}).setdefault(row.process, []).append(row)
     if not rows_by_kind:
         return {}, ["no profiles were taken (-e profile=true takes them)"]
     try:
@@ -109,8 +107,6 @@ def read_usage(folder: Path, *, heap: bool = False) -> tuple[dict[tuple[str, str
                 usages[kind, processes] = _combine(captures, call_times if counts_calls else {}, document)
             except _UnusableError as error:
                 problems.append(str(error))
-            except _DAMAGE:
-                problems.append("the list of profiles in results.json is damaged")
     return usages, problems
 
 
@@ -148,7 +144,7 @@ def _row(rows: Sequence[Capture], moment: str, profile: str) -> Capture:
     for row in rows:
         if (row.moment, row.profile) == (moment, profile) and FILE.fullmatch(row.file):
             return row
-    raise _UnusableError(f"{rows[0]['process']} has no {moment} {profile} profile")
+    raise _UnusableError(f"{rows[0].process} has no {moment} {profile} profile")
 
 
 def _stacks(folder: Path, row: Capture, sample_type: str) -> tuple[dict[Stack, float], float]:
@@ -180,7 +176,7 @@ def _combine(captures: Sequence[_ProcessUsage], times: Mapping[str, list[float]]
     began = statistics.fmean(capture.began for capture in captures)
     ended = statistics.fmean(capture.ended for capture in captures)
     if not 0 < ended - began < float("inf"):
-        raise ValueError("the profiles cover no time")
+        raise _UnusableError("the list of profiles in results.json is damaged")
     stacks: dict[Stack, float] = collections.defaultdict(float)
     for capture in captures:
         for stack, value in capture.stacks.items():

@@ -44,7 +44,7 @@ class _Ending(t.NamedTuple):
         """The key for grouping. Error messages contain ids and times, so errors are grouped by phase."""
         if self.crash:
             return tuple(self.crash.stack[1:]) or self.crash.what
-        phases = self.document["run"].get("phases") or () if self.document else ()
+        phases = self.document["run"]["phases"] if self.document else ()
         return next((phase["name"] for phase in phases if phase["status"] == "failed"), "")
 
 

@@ -16,7 +16,7 @@ from ...display.blocks import Fact, Note, Section
 from ...display.columns import WIDTH, Line, clean, with_command
 from ...display.wording import display_path
 from ...report import reports
-from ...report.banner import problem_lines, render, report_lines, section_lines
+from ...report.banner import problem_lines, render, report_lines, section_lines, summary_lines
 from ...report.html.layout import report_page
 from ...report.junit import current_suite
 from ...report.model import ComparisonVerdict, JUnitCase, Problem, Report
@@ -149,8 +149,7 @@ def summary(report: SetReport, path: str, columns: int = WIDTH) -> list[Line]:
         [line for text in caveats for line in with_command(text, "", "! ", columns, "warning")],
         [[("Verdict: ", ""), (report.headline, report.style)], *with_command(story.sentence, "", "  ", columns)],
     ]
-    lines: list[Line] = [[(f"━━ {report.title} ".ljust(columns, "━"), "title")]]
-    lines += [line for block in map(list, blocks) if block for line in ([], *block)]
+    lines = summary_lines(report.title, blocks, columns)
     return [*lines, [(f"Report: {clean(path)}", "")]] if path else lines
 
 
@@ -177,7 +176,7 @@ def _runs_section(sides: Mapping[str, RunSet], *, verdicts: bool = True) -> Sect
         facts.append(Fact("Load", f"scenario {run.get('scenario')}, {size}"))
     links = [
         Note(
-            str(document["run"]["id"]),
+            document["run"]["id"],
             link=folder,
             detail=(f"{side}, " if two_sides else "") + document["judgement"]["verdict"],
         )
@@ -195,7 +194,7 @@ def describe_programs(runs: RunSet) -> list[str]:
 
 def _describe(runs: RunSet, *, verdicts: bool) -> str:
     """Describe a set of runs, such as ``warren v1.6.0, sha256 9f86d081884c; 10 runs: 9 pass, 1 error``."""
-    counts = collections.Counter(str(document["judgement"]["verdict"]) for document in runs.documents)
+    counts = collections.Counter[str](document["judgement"]["verdict"] for document in runs.documents)
     counts.update(["error"] * len(runs.errors))
     verdict_counts = ", ".join(f"{count} {verdict}" for verdict, count in counts.most_common())
     programs = describe_programs(RunSet(runs.documents or runs.broken)) or filter(None, [runs.program])
@@ -221,12 +220,12 @@ def remarks(sides: Mapping[str, RunSet]) -> Iterator[str]:
             yield f"Objectives that failed in {run_noun}s, and how often: {truncate_list(failed)}."
         entries = (entry for document in runs.documents for entry in compared_objectives(document))
         if missing := {
-            str(entry["label"]) for entry in entries if entry.get("required") and entry["verdict"] == "not judged"
+            entry["label"] for entry in entries if entry.get("required") and entry["verdict"] == "not judged"
         }:
             yield f"Required objectives that were not judged in some {run_noun}s: {truncate_list(sorted(missing))}."
     yield from _mark_sentences([document for runs in sides.values() for document in runs.documents], MARK_SENTENCES)
 
 
 def _mark_sentences(documents: Sequence[Results], mark_names: Iterable[str]) -> list[str]:
-    document_by_mark = {mark: document for document in documents for mark in document["run"].get("marks") or ()}
+    document_by_mark = {mark: document for document in documents for mark in document["run"]["marks"]}
     return [mark_sentence(mark, document_by_mark[mark]) for mark in mark_names if mark in document_by_mark]

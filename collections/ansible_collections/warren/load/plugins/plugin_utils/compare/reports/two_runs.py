@@ -23,7 +23,7 @@ from ...display.blocks import Fact, Note, Section, Table
 from ...display.columns import clean
 from ...report.model import Report
 from ...report.wording import SIGNS, program_text, value_text
-from ...results.model import Results
+from ...results.model import Results, program_of
 from ..compared_measures import compared_objectives
 from ..conditions import differences, hollow_worker_notes
 from ..defects import state_in
@@ -131,7 +131,7 @@ def _objectives(base: Results, new: Results) -> Iterator[ComparisonRow]:
         style = ""
         if verdicts[0] != verdicts[1] and "fail" in verdicts:
             style = verdicts[1] if verdicts[1] in ("fail", "pass") else ""
-        old, now = (_value(entry, str(objective["unit"])) for entry in pair)
+        old, now = (_in_unit(entry, objective["unit"]) for entry in pair)
         signs = " → ".join(SIGNS.get(verdict, _ABSENT_SYMBOL) for verdict in verdicts)
         texts = [
             value_text(objective | {"value": value, "at_least": bool(entry and entry.get("at_least"))})
@@ -141,10 +141,8 @@ def _objectives(base: Results, new: Results) -> Iterator[ComparisonRow]:
         yield ComparisonRow(clean(objective["label"]), texts[0], texts[1], _change(old, now), percent, signs, style)
 
 
-def _value(entry: Judgement | None, unit: str) -> float | None:
-    """Return an objective's value, converted to ``unit``."""
-    value = value_of(entry)
-    return None if value is None or entry is None else convert(value, str(entry["unit"]), unit)
+def _in_unit(entry: Judgement | None, unit: str) -> float | None:
+    return None if entry is None or entry["value"] is None else convert(entry["value"], entry["unit"], unit)
 
 
 def _figures(base: Results, new: Results) -> Iterator[ComparisonRow]:
@@ -190,9 +188,8 @@ def _percent(base: float | None, new: float | None) -> str:
 
 def _program_message(base: Results, new: Results) -> str:
     """Return a message that says whether both runs tested the same program."""
-    programs = [document["environment"].get("program") for document in (base, new)]
-    hashes = [program.get("sha256") if isinstance(program, dict) else None for program in programs]
-    if None in hashes or "" in hashes:
+    hashes = [program_of(document).get("sha256") for document in (base, new)]
+    if not all(hashes):
         return "The runs may have tested different programs: one run has no program hash."
     if hashes[0] == hashes[1]:
         return "Both runs tested the same program."

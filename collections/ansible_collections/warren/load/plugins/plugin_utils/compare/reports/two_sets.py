@@ -68,35 +68,6 @@ LARGE = "For these, the tolerance is {} %, for writes {} %, and for tails {} %."
 NO_GAIN = "No function uses more CPU or allocates more than chance explains."
 
 
-@dataclasses.dataclass
-class _Content:
-    """The notes, the data for summary.json and the sections of a report, in the order in which they are added."""
-
-    notes: list[str]
-    data: dict[str, object]
-    sections: list[Section] = dataclasses.field(default_factory=list)
-
-    def add_changes(self, changes: Sequence[Change], threshold: float) -> None:
-        shown = [change for change in changes if _deserves_row(change, changes)]
-        hidden = [change for change in changes if change not in shown]
-        noisy = [change.measure.label for change in hidden if change.verdict == UNKNOWN and not change.measure.part_of]
-        if noisy:
-            self.notes.append(f"Not decided: {truncate_list(noisy, 6)}.")
-        if changes:
-            self.sections.append(_measurements(shown, hidden, threshold))
-        self.data["changes"] = list(map(_data, changes))
-
-    def add_functions(self, gains: Gains, *, has_sizes: bool) -> None:
-        self.sections += _functions(gains, " in the small rounds" if has_sizes else "")
-        self.data |= _function_data(gains.gains, gains.savings)
-        self.notes += gains.notes
-
-    def add_sizes(self, sizes: Sequence[SizeOutcome], threshold: float) -> None:
-        if sizes:
-            self.sections.append(_sizes(sizes, threshold))
-            self.data["sizes"] = list(map(_size_data, sizes))
-
-
 def report(
     base: RunSet,
     new: RunSet,
@@ -133,20 +104,31 @@ def report(
     paired = any(change.paired for change in gate.changes)
     caveats = _caveats(base, new, ran_together=same_settings or paired)
 
-    notes = [*_method_notes(method, paired=paired), *differences, *remarks(sides), *caveats]
-    content = _Content(notes, {"threshold": threshold, "differences": differences})
-    content.add_changes(gate.changes, threshold)
+    notes = [f"The programs ran {method}."] if method else []
+    notes += [*([PAIRED] if paired else []), *differences, *remarks(sides), *caveats]
+    shown = [change for change in gate.changes if _deserves_row(change, gate.changes)]
+    hidden = [change for change in gate.changes if change not in shown]
+    if noisy := [change.measure.label for change in hidden if change.verdict == UNKNOWN and not change.measure.part_of]:
+        notes.append(f"Not decided: {truncate_list(noisy, 6)}.")
+    sections = [_measurements(shown, hidden, threshold)] if gate.changes else []
+    data = {"threshold": threshold, "differences": differences, "changes": list(map(_data, gate.changes))}
     if method:
-        content.data["method"] = method
+        data["method"] = method
+
     gains = None
     if any(document["run"].get("profiling") for document in documents):
         gains = _profile_changes(base, new, gate.changes, traces)
-        content.add_functions(gains, has_sizes=bool(sizes))
+        sections += _functions(gains, " in the small rounds" if sizes else "")
+        data |= _function_data(gains.gains, gains.savings)
+        notes += gains.notes
     elif gate.verdict == FASTER:
-        content.notes.append("To see which functions cost less, run both programs with -e profile=true.")
-    content.add_sizes(sizes, threshold)
-    defects = _defects(gate, sizes)
-    content.data["defects"] = list(map(defect_report.data, defects))
+        notes.append("To see which functions cost less, run both programs with -e profile=true.")
+    if sizes:
+        sections.append(_sizes(sizes, threshold))
+        data["sizes"] = list(map(_size_data, sizes))
+    rounds = [size.rounds for size in sizes]
+    defects = defect_report.most_telling([*gate.defects, *(change for size in rounds for change in size.defects)])
+    data["defects"] = list(map(defect_report.data, defects))
 
     if are_unlike:
         story = SummaryStory(UNLIKE, [Block("error", UNLIKE, evidence=differences, effects=[ALIKE])])
@@ -159,12 +141,12 @@ def report(
         (gate.verdict, gate.green),
         story,
         sides,
-        content.sections,
-        notes=content.notes,
+        sections,
+        notes=notes,
         cases=_cases(gate, story, defects, sizes),
-        data=content.data,
+        data=data,
         pages=gains.pages if gains else {},
-        large=_large_runs(sizes),
+        large=[side for size in rounds for side in (("base", size.base), ("base", size.control), ("new", size.new))],
     )
 
 
@@ -188,19 +170,6 @@ def _caveats(base: RunSet, new: RunSet, *, ran_together: bool) -> list[str]:
     return caveats
 
 
-def _method_notes(method: str, *, paired: bool) -> Iterator[str]:
-    if method:
-        yield f"The programs ran {method}."
-    if paired:
-        yield PAIRED
-
-
-def _defects(gate: Gate, sizes: Sequence[SizeOutcome]) -> list[DefectChange]:
-    """Return the most telling changes in known defects, from the rounds of all sizes."""
-    in_large_rounds = [change for size in sizes for change in size.rounds.defects]
-    return defect_report.most_telling([*gate.defects, *in_large_rounds])
-
-
 def _add_limits_of_pass(
     story: SummaryStory, gate: Gate, base: RunSet, new: RunSet, new_program: Mapping[str, object] | None
 ) -> None:
@@ -210,7 +179,7 @@ def _add_limits_of_pass(
         section = Section("qualify", "Doing less is faster too. To rule that out", notes=[offer])
         story.sections = [*story.sections, section]
     documents = [*base.documents, *new.documents]
-    if gate.green and any("hollow" in (document["run"].get("marks") or ()) for document in documents):
+    if gate.green and any("hollow" in document["run"]["marks"] for document in documents):
         story.postscript = HOLLOW
 
 
@@ -218,26 +187,12 @@ def _cases(
     gate: Gate, story: SummaryStory, defects: Sequence[DefectChange], sizes: Sequence[SizeOutcome]
 ) -> list[JUnitCase]:
     """Return a JUnit case for each change, defect and size, and one for the verdict."""
-    state: CaseState
-    if gate.green:
-        state = "passed"
-    elif gate.verdict == ERROR:
-        state = "error"
-    else:
-        state = "failure"
+    state: CaseState = "passed" if gate.green else "error" if gate.verdict == ERROR else "failure"
     cases = [_case(change, story.problems) for change in gate.changes]
     cases += map(defect_report.case, defects)
     cases += map(_size_case, sizes)
     cases.append(JUnitCase(GATE, "The new program passes", state, kind=gate.verdict, output=story.sentence))
     return cases
-
-
-def _large_runs(sizes: Sequence[SizeOutcome]) -> list[tuple[str, RunSet]]:
-    """Return the runs of the large rounds, with their sides."""
-    runs = []
-    for size in sizes:
-        runs += [("base", size.rounds.base), ("base", size.rounds.control), ("new", size.rounds.new)]
-    return runs
 
 
 def _with_sizes(gate: Gate, sizes: Sequence[SizeOutcome]) -> Gate:
@@ -343,7 +298,7 @@ def verdict_text(change: Change) -> str:
 
 
 def _overlap_in_time(base: RunSet, new: RunSet) -> bool:
-    ids = [sorted(str(document["run"]["id"]) for document in runs.documents) for runs in (base, new)]
+    ids = [sorted(document["run"]["id"] for document in runs.documents) for runs in (base, new)]
     return not all(ids) or (ids[0][0] < ids[1][-1] and ids[1][0] < ids[0][-1])
 
 

@@ -57,10 +57,7 @@ def timeline(run: ChartedRun) -> Iterator[Chart]:
                 "width": 0.3,
                 "base": [round(span.start, 3) for span in spans],
                 "x": [round(end - span.start, 3) for span, end in zip(spans, ends, strict=True)],
-                "marker": {
-                    "color": colors,
-                    "line": {"color": colors, "width": 1},
-                },  # the outline keeps short bars visible
+                "marker": {"color": colors, "line": {"color": colors, "width": 1}},  # the line keeps short bars visible
                 "hovertemplate": "%{base:,.1f} s to %{x}",
             }
         )

@@ -44,9 +44,7 @@ LEAKS = {
 def _kinds(run: ChartedRun, processes: t.Iterable[ChartedProcess]) -> dict[ChartedProcess, str]:
     """Return each process's kind (manager, worker, host or other). If none was recorded, guess it from the name."""
     recorded = {row.name: row.kind for row in run.processes}
-    guessed = {
-        manager["name"]: "manager" for manager in run.document["environment"].get("managers", []) if "name" in manager
-    }
+    guessed = {manager["name"]: "manager" for manager in run.document["environment"].get("managers", [])}
     guessed |= {"-": "host", "engine": "other", "hollow-workers": "other"}
     return {process: recorded.get(process.name) or guessed.get(process.name, "worker") for process in processes}
 
@@ -248,9 +246,7 @@ def raft(run: ChartedRun) -> Iterator[Chart]:
         means = [
             (time, (s1 - s0) / (n1 - n0)) for (_time, n0, s0), (time, n1, s1) in itertools.pairwise(scrapes) if n1 > n0
         ]
-        curves[process] = [
-            max(values) * 1e3 if values else None for values in run.binned(p for p in means if p[1] >= 0)
-        ]
+        curves[process] = _peaks(run, [point for point in means if point[1] >= 0], 1e3)
     description = "Mean time of a Raft commit, averaged between two metrics scrapes"
     yield from _chart_by_process(
         run, "raft", "Raft commit time", description, "ms", curves, height=230, connect_gaps=True

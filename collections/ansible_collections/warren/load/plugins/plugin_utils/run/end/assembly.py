@@ -27,10 +27,10 @@ from ...measure.clocks import Clocks
 from ...measure.containers.anatomy import anatomy
 from ...report.command import offered
 from ...report.problems import problems, verdict_reason
+from ...results.history_entries import ExampleHistory
 from ...results.loader import SCHEMA, parse_timestamp
 from ...results.model import (
     Environment,
-    ExampleHistory,
     FindingRow,
     Outcome,
     PhaseRow,
@@ -38,7 +38,6 @@ from ...results.model import (
     Results,
     RunDescription,
     RunJudgement,
-    Timeline,
 )
 from ...results.plain_data import plain
 from ...results.results_error import ResultsError
@@ -101,6 +100,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN, journal: 
     samplers = shapes.load(list[SamplerResult], options.get("_samplers") or [])
     histories_by_id = _histories(judgement["objectives"], measurements, journal, samplers)
     steps = anatomy(measurements, shapes.load(RunDescription, run), options["environment"])
+    events = timeline(measurements, started, Clocks.of_environment(options["environment"]))
     unmasked = {
         "schema": SCHEMA,
         "run": run,
@@ -109,7 +109,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN, journal: 
         "measurements": measurements,
         "audit": options["audit"],
         "cleanup": measurements.cleanup,
-        **_timeline(measurements, started, Clocks.of_environment(options["environment"])),
+        **({"timeline": events} if events else {}),
         **({"anatomy": steps} if steps else {}),
         **({"histories": histories_by_id} if histories_by_id else {}),
         "findings": [],
@@ -133,10 +133,8 @@ def _describe_run(options: ReportOptions) -> tuple[dict[str, object], datetime.d
     run["finished"] = finished.isoformat(timespec="seconds") if finished else None
     duration = (finished - started).total_seconds() if started and finished else None
     run["duration"] = None if duration is None or duration < 0 else round(duration, 3)
-    services = run.get("services")
-    replicas = run.get("replicas")
-    if isinstance(services, int) and isinstance(replicas, int):
-        run.setdefault("containers", services * replicas)
+    if "services" in run and "replicas" in run:
+        run.setdefault("containers", options["run"]["services"] * options["run"]["replicas"])
     run.setdefault("method", METHOD)
     run["marks"] = list(options["marks"])
     run["phases"] = list(options["phases"])
@@ -164,7 +162,7 @@ def _ruling(options: ReportOptions) -> Ruling:
 
 def with_failed_report(options: ReportOptions, error: str) -> ReportOptions:
     """Return the options for a run whose report could not be written. assemble() concludes such a run anew."""
-    phases = [phase for phase in options["phases"] if phase.get("name") != "report"]
+    phases = [phase for phase in options["phases"] if phase["name"] != "report"]
     phases.append({"name": "report", "status": "failed", "duration": None, "error": error})
     if not (verdict := options.get("_verdict")):
         return {**options, "phases": phases}
@@ -214,14 +212,3 @@ def _clock_set_back(seconds: float) -> FindingRow:
         "sentence": f"The controller's clock was set back by {seconds:.0f} s or more during the run.",
         "because": "The run's duration is therefore unknown, and its timestamps are inconsistent.",
     }
-
-
-def _timeline(measurements: Measurements, started: datetime.datetime | None, clocks: Clocks) -> dict[str, Timeline]:
-    """Return ``{"timeline": ...}`` for the results, or {} if the run neither injected faults nor polled for outages."""
-    faults, polls = measurements.faults.faults, measurements.probe
-    if not (faults or polls):
-        return {}
-    if started:
-        return {"timeline": timeline(clocks.from_controller(started.timestamp()), measurements)}
-    first_sign = polls.started or min((fault.start for fault in faults), default=None)
-    return {} if first_sign is None else {"timeline": timeline(first_sign, measurements)}

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from ....module_utils.records.measurements.profiles import ProfileReport
 from ....module_utils.records.measurements.resources import HollowStats, Resources
+from ....module_utils.records.measurements.services import CleanupResult, RoundTimes
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.sampling import Removal, SamplerResult
 from ....module_utils.records.shapes import load
@@ -102,22 +103,18 @@ class CollectedMeasurements:
         }
 
     @cached
-    def by_phase(self) -> dict[str, StepRecord]:
-        return {name: StepRecord() for name in PHASES} | fold.by_phase(self._run.scenario["steps"], self.records)
-
-    def of_phase(self, name: str) -> Result:
-        """Return the measurements of a phase."""
-        return self.by_phase[name].measurements or {}
+    def by_phase(self) -> dict[str, dict[str, object]]:
+        """The measurements of each phase that has any."""
+        records = fold.by_phase(self._run.scenario["steps"], self.records)
+        return {name: record.measurements for name, record in records.items() if record.measurements}
 
     @cached
     def span(self) -> list[float | None]:
         """The Unix times of the run's first service creation and first service deletion. Each is None if unknown."""
-        create_measurements = (self.of_phase(name) for name, phase in PHASES.items() if phase.creates_services)
-        first_create = min(
-            (measured["first_sent"] for measured in create_measurements if measured.get("first_sent") is not None),
-            default=None,
-        )
-        return [first_create, self.of_phase("cleanup").get("first_delete")]
+        creates = (self.by_phase.get(name, {}) for name, phase in PHASES.items() if phase.creates_services)
+        first_sent = (load(RoundTimes, measured).first_sent for measured in creates)
+        cleanup = load(CleanupResult, self.by_phase.get("cleanup", {}))
+        return [min((time for time in first_sent if time is not None), default=None), cleanup.first_delete]
 
     @cached
     def resources(self) -> Resources:

@@ -5,11 +5,10 @@
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
 import datetime
 import typing as t
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 
 from ....module_utils.judge.judging import Objectives
 from ....module_utils.judge.rows import FAILED_START, ObjectiveError, load_rows
@@ -73,23 +72,18 @@ def _judge(run: Run, collected: CollectedMeasurements, environment: Environment)
     if not (plan or "start" in recorded.start_up):
         return judge(case)
     try:
-        with run.phase("judge"), _as_stage_error():
-            objectives = run.select_objectives() if plan else _start_objectives(run, recorded.start_up.start)
-            ruling = judge(dataclasses.replace(case, objectives=objectives, owed=plan.get("owed", []) if plan else []))
+        with run.phase("judge"):
+            try:
+                objectives = run.select_objectives() if plan else _start_objectives(run, recorded.start_up.start)
+                ruling = judge(dataclasses.replace(case, objectives=objectives, owed=(plan or {}).get("owed", [])))
+            except ObjectiveError as error:  # the user's file has changed since the run began
+                raise StageError(str(error)) from error
+            except BUGS as error:
+                raise StageError(bug_message(error)) from error
     except StageError as error:
         return judge(dataclasses.replace(case, why_unjudged=str(error)))
     run.state.judgement = ruling.judgement
     return ruling
-
-
-@contextlib.contextmanager
-def _as_stage_error() -> Iterator[None]:
-    try:
-        yield
-    except ObjectiveError as error:  # the user's file has changed since the run began
-        raise StageError(str(error)) from error
-    except BUGS as error:
-        raise StageError(bug_message(error)) from error
 
 
 def _start_objectives(run: Run, start: Iterable[str]) -> Objectives:
@@ -118,7 +112,7 @@ def _environment(run: Run, collected: CollectedMeasurements) -> Environment:
 
 def _profile_arguments(run: Run) -> dict[str, object]:
     outcome, state = CollectedMeasurements(run), run.state
-    measured = [(phase, phase.result_of(outcome.of_phase(name))) for name, phase in PHASES.items()]
+    measured = [(phase, phase.result_of(outcome.by_phase.get(name))) for name, phase in PHASES.items()]
     # If the run keeps its services, report 0 as removed, which disables the leak check on the profiles.
     created_counts = (phase.services_created(measurements) for phase, measurements in measured)
     removed_services = 0 if run.settings["keep"] else sum(created_counts)
@@ -201,14 +195,6 @@ def _failures(run: Run) -> dict[str, str]:
     return {phase: message for phase, message in run.failures.items() if phase != "report"}
 
 
-def _print_summary(run: Run, host: StageHost) -> None:
-    """Print the summary of the written results."""
-    written = run.state.written
-    if written and written["summary"]:
-        host.show(written["summary"])
-        run.state.written = {**written, "printed": True}
-
-
 def finish(run: Run, host: StageHost) -> None:
     """Unlock the cluster, add the errors that came after the results were written, and print the summary."""
     if run.check_mode:
@@ -229,7 +215,9 @@ def finish(run: Run, host: StageHost) -> None:
         if written and "results_path" in run.state.report and written["failures"] != _failures(run):
             _report(run, host)
     finally:
-        _print_summary(run, host)
+        if (written := run.state.written) and written["summary"]:
+            host.show(written["summary"])
+            run.state.written = {**written, "printed": True}
 
 
 def _take_down_errors(run: Run) -> list[str]:

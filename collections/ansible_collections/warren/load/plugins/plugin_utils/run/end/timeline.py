@@ -5,11 +5,13 @@
 
 from __future__ import annotations
 
+import datetime
 from collections.abc import Iterator, Sequence
 
 from ....module_utils.records.measurement import value_at
 from ....module_utils.records.measurements.faults import Fault, NodeChange
 from ....module_utils.records.measurements.tree import Measurements
+from ...measure.clocks import Clocks
 from ...measure.faults import fault_episodes
 from ...phases import PHASES
 from ...results.model import Timeline, TimelineInterval
@@ -17,12 +19,13 @@ from ...results.model import Timeline, TimelineInterval
 CLEANUP = {"cleanup": ("first_delete", "last_gone")}
 
 
-def timeline(zero: float, measured: Measurements) -> Timeline:
-    """Build the timeline of a run's faults, phases and outages. Events that were not measured are omitted.
-
-    ``zero`` is the Unix time at which the run started.
-    """
+def timeline(measured: Measurements, started: datetime.datetime | None, clocks: Clocks) -> Timeline | None:
+    """Return the timeline of a run that injected faults or polled for outages. Unmeasured events are omitted."""
     faults = measured.faults.faults
+    first_sign = measured.probe.started or next((fault.start for fault in faults), None)
+    zero = clocks.from_controller(started.timestamp()) if started else first_sign
+    if zero is None or not (faults or measured.probe):
+        return None
     intervals = [_fault_interval(zero, fault) for fault in faults]
     bounds = {name: phase.on_timeline for name, phase in PHASES.items() if phase.on_timeline} | CLEANUP
     for phase, keys in bounds.items():

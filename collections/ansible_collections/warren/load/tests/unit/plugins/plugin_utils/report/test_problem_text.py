@@ -77,7 +77,7 @@ def test_workers_that_stay_ready_without_a_heartbeat_are_not_said_to_be_away():
 def test_a_lost_delete_says_that_the_service_came_back():
     times = {"outcome": "acknowledged", "sent": 0, "answered": 1}
     raced = [{"kind": "update", "fields": {"image": "b"}, **times}, {"kind": "delete", "fields": {}, **times}]
-    race = {"service": "canary", "writes": raced, "record": {"image": "b", "env": {}}}
+    race = {"service": "canary", "writes": raced, "record": {"image": "b", "env": {"K": "v"}}}
     document = {
         "measurements": {
             "defect_signs": {"races": {"examples": [race]}},
@@ -86,7 +86,7 @@ def test_a_lost_delete_says_that_the_service_came_back():
         "judgement": {"objectives": [{"id": "fixed-lost-updates", "failing": True, "verdict": "fail"}]},
     }
     (finding,) = writes.lost_updates(Evidence(document))
-    assert finding.details[-1] == "The deleted service came back: GetService then returned image b."
+    assert finding.details[-1] == "The deleted service came back: GetService then returned image b and env K=v."
 
 
 def test_a_surplus_comes_before_the_stops_that_remove_it():
