@@ -14,15 +14,12 @@ import dataclasses
 import math
 import statistics
 import typing as t
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
 from ...module_utils.stats.shifts import Shift, mean, student_critical_value, welch
+from ..measure.measures import Measure
 from ..report.model import ChangeVerdict
 from .compared_measures import SEND_LAG
-
-if t.TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-
-    from ..measure.measures import Measure
 
 SLOWER: t.Final = "slower"
 FASTER: t.Final = "faster"

@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import re
 import typing as t
+from collections.abc import Iterator
 
 from ...module_utils.judge import row_defaults
 from ...module_utils.judge.model import Judgement
@@ -17,10 +18,6 @@ from ...module_utils.text.units import convert, dimension
 from ..measure.measures import Measure
 from ..phases import PHASES
 from ..results.model import Results
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator
-
 
 # The generator's send lag shows how busy the host was. It appears in histories and exports, but not in comparisons.
 SEND_LAG = Measure("send-lag-p50", "Send lag p50", "ms", paths=("latency.send_lag.p50",), row=2000)

@@ -10,6 +10,7 @@ import json
 import math
 import re
 import typing as t
+from collections.abc import Iterator
 
 from ...module_utils.api.known_defects import hollow_repairs
 from ...module_utils.records.measurement import value_of
@@ -18,10 +19,6 @@ from ..phases import PHASES
 from ..phases.create import RATE_CAP
 from ..report.wording import host_text
 from ..results.model import Results, names_in_setting
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator
-
 
 _VERSION = "warren.load"
 # Each entry is (condition name, controlling setting, recorded value).

@@ -6,15 +6,12 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterable, Iterator
 
 from ...module_utils.judge.cause_key import crash_site
 from ..measure.processes import start_crashes
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from ..results.model import Results
-    from .sets import RunSet
+from ..results.model import Results
+from .sets import RunSet
 
 
 class CrashStack(t.TypedDict):

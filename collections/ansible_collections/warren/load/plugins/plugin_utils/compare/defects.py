@@ -12,11 +12,9 @@ from ...module_utils.api.known_defects import ABSENT, DEFECTS, NOT_TESTED, SEEN,
 from ...module_utils.records.measurements.defects import DefectRow
 from ...module_utils.stats.shifts import fisher
 from ...module_utils.text.units import pluralize
+from ..results.model import Results
 from .changes import NO_CHANGE
-
-if t.TYPE_CHECKING:
-    from ..results.model import Results
-    from .sets import RunSet
+from .sets import RunSet
 
 DefectVerdict = t.Literal[
     "relapsed", "not fixed", "repaired", "more frequent", "rarer", "undecided", "not ruled out", "no change"

@@ -9,18 +9,14 @@ from __future__ import annotations
 import dataclasses
 import math
 import typing as t
+from collections.abc import Sequence
 
 from ..report.model import ComparisonVerdict
 from ..results.results_error import ResultsError
 from . import crashes, outcomes
 from .changes import FASTER, NO_CHANGE, SLOWER, UNKNOWN, Change, compute_changes, is_write
 from .defects import DefectChange, compare_defects
-from .sets import paired_values
-
-if t.TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from .sets import RunSet
+from .sets import RunSet, paired_values
 
 BROKEN: t.Final = "fails"
 INVALID: t.Final = "invalid"

@@ -11,6 +11,7 @@ from __future__ import annotations
 import collections
 import re
 import typing as t
+from collections.abc import Callable, Iterator, Sequence
 
 from ...module_utils.judge.model import Judgement
 from ...module_utils.stats.shifts import fisher
@@ -18,9 +19,6 @@ from ..measure.measures import Measure
 from .changes import MIN_RUNS, Change
 from .compared_measures import SEND_LAG, compared_objectives, derives_from, target_deviations
 from .sets import RunSet, paired_values
-
-if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
 
 # The p-value threshold for failures. With three runs per side, it takes three failed new runs and no failed base run.
 _SIGNIFICANCE = 0.05

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import dataclasses
 import os
-import typing as t
+from collections.abc import Iterable
 from pathlib import Path
 
 from ..ansible_glue import shell
@@ -19,9 +19,6 @@ from ..results.model import Results
 from ..results.results_error import reporting_damaged_results
 from ..results.run_folders import find_run, run_folder, runs_in, series_folder, stored_id
 from .compared_measures import readings
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterable
 
 _MAX_ERROR_LENGTH = 600  # maximum length of a phase's error message, in characters
 

@@ -7,7 +7,12 @@ from __future__ import annotations
 
 import dataclasses
 import typing as t
+from collections.abc import Sequence
+from pathlib import Path
 
+from ...module_utils.judge.model import Judgement
+from ..measure.measures import Measure
+from ..results.model import Results
 from .changes import FASTER, NO_CHANGE, SLOWER, UNKNOWN, Change, compute_changes, is_write
 from .compared_measures import compared_objectives, derives_from
 from .crashes import crashed_at_start
@@ -17,16 +22,7 @@ from .outcomes import CERTAIN_FAILURES, Excess, lost_verdicts, missing_measures
 from .profiles.call_traces import trace_gains
 from .profiles.explanations import causes, needs_heap
 from .profiles.profile_gains import Gain, profile_gains
-from .sets import paired_values
-
-if t.TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
-
-    from ...module_utils.judge.model import Judgement
-    from ..measure.measures import Measure
-    from ..results.model import Results
-    from .sets import RunSet
+from .sets import RunSet, paired_values
 
 SizeVerdict = t.Literal["fails", "slower", "not enough runs", "invalid", "skipped", "faster", "no change"]
 SKIPPED: t.Final = "skipped"

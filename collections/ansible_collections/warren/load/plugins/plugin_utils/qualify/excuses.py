@@ -9,11 +9,9 @@ import typing as t
 
 from ...module_utils.api.known_defects import DEFECTS, SEEN
 from ...module_utils.judge import cause_evidence, causes
+from ...module_utils.judge.model import Judgement
+from ..results.model import Results
 from ..run.end.verdict import judge_again
-
-if t.TYPE_CHECKING:
-    from ...module_utils.judge.model import Judgement
-    from ..results.model import Results
 
 
 class Excused(t.NamedTuple):

@@ -6,18 +6,15 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Sequence
 
 from ...module_utils.judge import cause_evidence, causes, row_defaults
+from ...module_utils.judge.model import Judgement
 from ..measure.containers.failed_starts import leading_objective
+from ..report.model import Problem
+from .part_results import PartResult
 from .parts import HYBRID, LOAD, SERVICES, WORKER
 from .rows import CHECKS, GUIDE, OTHERS, Guarantee, check_of_defect
-
-if t.TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from ...module_utils.judge.model import Judgement
-    from ..report.model import Problem
-    from .part_results import PartResult
 
 _BY_ID = {check.id: check for check in (*GUIDE, *CHECKS)}
 _BASIC_PARTS = (LOAD, SERVICES)

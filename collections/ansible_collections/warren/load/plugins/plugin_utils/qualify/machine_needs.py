@@ -9,15 +9,13 @@ import os
 import shutil
 import sys
 import typing as t
+from collections.abc import Mapping, Sequence
 
 from ...module_utils.node.faults import network
 from ...module_utils.text.units import all_of
 from ..ansible_glue import command_line, shell
 from ..settings import power_loss
 from ..settings.cluster import sandbox_network
-
-if t.TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
 
 
 class Need(t.NamedTuple):

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 import typing as t
+from collections.abc import Iterator, Sequence
 
 from ...module_utils.api.known_defects import DEFECTS, MANAGER_OUTAGE
 from ...module_utils.judge.conclusion import decide, worst_first
@@ -15,11 +16,12 @@ from ...module_utils.text.units import all_of, pluralize
 from ..measure.faults.write_check import met_deletes
 from ..report.model import Problem
 from ..results.model import program_of
+from ..series.record import Series
 from .failures import failures
 from .machine_needs import named
 from .part_problems import command_for, merged, of_part, with_one_command
 from .part_results import PartResult, no_cluster_came_up, read_part, spoiled_parts
-from .parts import POWER_CUT
+from .parts import POWER_CUT, Qualification
 from .row_figures import outage_too_short
 from .scores import (
     FAILED,
@@ -32,12 +34,6 @@ from .scores import (
     shown_defects,
     untested_defects,
 )
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from ..series.record import Series
-    from .parts import Qualification
 
 
 class OverallVerdict(t.NamedTuple):

@@ -13,7 +13,6 @@ import hashlib
 import os
 import sys
 import tempfile
-import typing as t
 from pathlib import Path
 
 from ...module_utils.generator.side_by_side import namespaces
@@ -24,12 +23,10 @@ from ...module_utils.node.state import state_folder
 from ..paths import COLLECTION
 from ..results.results_error import ResultsError
 from ..series import launch
+from ..series.children import Children
 from ..settings.cluster import sandbox_network
+from ..settings.model import Settings
 from . import parts
-
-if t.TYPE_CHECKING:
-    from ..series.children import Children
-    from ..settings.model import Settings
 
 MIN_FREE_MB = 2000  # for six playbooks with their clusters
 

@@ -6,20 +6,16 @@
 from __future__ import annotations
 
 import dataclasses
-import typing as t
+from collections.abc import Iterator, Sequence
 
 from ...module_utils.text.units import all_of
 from ..ansible_glue import command_line
+from ..report.model import Problem
 from ..settings.declarations import setting_of
 from ..settings.follow_up import RISKY
+from .failures import RowFailure
+from .part_results import PartResult
 from .parts import HYBRID, SERVICES, WORKER
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from ..report.model import Problem
-    from .failures import RowFailure
-    from .part_results import PartResult
 
 # For a part that fails alone: the part that differs least from it, and how.
 _CONTROLS = {

@@ -6,9 +6,11 @@
 from __future__ import annotations
 
 import dataclasses
-import typing as t
+from collections.abc import Sequence
+from pathlib import Path
 
 from ...module_utils.judge.blame import NO_LIMITS
+from ...module_utils.judge.model import Judgement, RunVerdict
 from ...module_utils.judge.rows import ObjectiveError
 from ...module_utils.records.measurements.tree import Measurements
 from ..ansible_glue import shell
@@ -18,18 +20,12 @@ from ..report import wording
 from ..report.content import run_problems
 from ..report.model import Problem
 from ..results.loader import load
+from ..results.model import PhaseRow, Results
 from ..results.results_error import ResultsError
+from ..series.record import Attempt, Series
 from .excuses import Excused, excuse
 from .migration import migrate_part
 from .parts import HYBRID, LOAD, NAMES, SERVICES, WITH_CONTAINERS, WITH_FAULT, WORKER
-
-if t.TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
-
-    from ...module_utils.judge.model import Judgement, RunVerdict
-    from ..results.model import PhaseRow, Results
-    from ..series.record import Attempt, Series
 
 NO_CLUSTER = "no cluster was ready for a load"
 

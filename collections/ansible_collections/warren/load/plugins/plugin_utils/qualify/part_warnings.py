@@ -9,20 +9,16 @@ A warning is shown unless it is about the test itself, or a known defect explain
 from __future__ import annotations
 
 import functools
-import typing as t
+from collections.abc import Iterator, Sequence
 
 from ...module_utils.api import known_defects as known
 from ...module_utils.api.timers import METRICS_TICK, SCHEDULER_TICK
 from ...module_utils.generator.phases.await_containers import DECODE_SECONDS
 from ..explain.findings.evidence import BUSY, Finding
 from ..report.content import is_quoted, run_warnings
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from ..report.model import Problem
-    from ..results.model import Results
-    from .part_results import PartResult
+from ..report.model import Problem
+from ..results.model import Results
+from .part_results import PartResult
 
 # The beginnings of the ids of the findings about the generator, the samplers and the hollow workers.
 _ABOUT_THE_TEST = (

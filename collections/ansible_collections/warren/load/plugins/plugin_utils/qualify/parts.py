@@ -7,15 +7,20 @@ from __future__ import annotations
 
 import dataclasses
 import typing as t
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
+
+from ansible.template import Templar
 
 from ...module_utils.api import known_defects as known
 from ...module_utils.api.dialect import Dialect
 from ...module_utils.api.rollout_rpcs import UPDATE
 from ...module_utils.text.units import all_of, pluralize
 from ..ansible_glue import command_line, shell
+from ..ansible_glue.ansible_compat import DataLoader
 from ..deploy import program_sources
 from ..paths import COLLECTION
+from ..phases.base import Span
 from ..phases.timing import span_text
 from ..plan.plan import Plan
 from ..results.results_error import ResultsError
@@ -23,22 +28,14 @@ from ..run import cluster_lookup
 from ..run.run import Run
 from ..run.task_variables import Variables
 from ..series.display import PART_WIDTH
+from ..series.record import Series
 from ..settings import unused
 from ..settings.declarations import PREFIX, SETTINGS
+from ..settings.model import Settings
 from ..settings.public_variables import public_variables
 from ..settings.values import truncated_text
 from . import machine_needs
 from .machine_needs import Need, named
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from ansible.template import Templar
-
-    from ..ansible_glue.ansible_compat import DataLoader
-    from ..phases.base import Span
-    from ..series.record import Series
-    from ..settings.model import Settings
 
 LOAD = "load"
 SERVICES = "services"

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable, Iterable, Mapping, Sequence
 
 from ...module_utils.api.known_defects import ABSENT, LOST_UPDATES
 from ...module_utils.records.measurement import value_of
@@ -16,10 +17,7 @@ from ..measure.faults.write_check import met_deletes
 from ..measure.processes import kept
 from .parts import LOAD, OUTAGE, SERVICES, WORKER_LOSS
 
-if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-
-    Runs = Sequence[Measurements]
+Runs = Sequence[Measurements]
 
 T = t.TypeVar("T")
 

@@ -6,16 +6,13 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable, Mapping
 
 from ...module_utils.api import known_defects as known
 from ...module_utils.judge import row_defaults
+from ...module_utils.records.measurements.tree import Measurements
 from . import row_figures as figures
 from .parts import HYBRID, LEADER_LOSS, LOAD, NAMES, OUTAGE, POWER_CUT, RESTART, SERVICES, WORKER, WORKER_LOSS
-
-if t.TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from ...module_utils.records.measurements.tree import Measurements
 
 
 class Count(t.NamedTuple):

@@ -8,7 +8,8 @@ from __future__ import annotations
 import dataclasses
 import os
 import typing as t
-from pathlib import PurePath
+from collections.abc import Iterator, Sequence
+from pathlib import Path, PurePath
 
 from ...module_utils.api.known_defects import DEFECTS, MANUAL
 from ...module_utils.judge.conclusion import reservation
@@ -26,21 +27,15 @@ from ..report.problem_text import MAX_EVIDENCE
 from ..results import node_logs
 from ..results.plain_data import encode
 from ..results.run_folders import write
+from ..series.record import Series
 from . import part_warnings
 from .machine_needs import named
 from .overall_verdict import judge, outcome_text, untested_ids
 from .part_problems import of_part, with_one_command
 from .part_results import NO_CLUSTER, PartResult, no_cluster_came_up
-from .parts import LOAD, NAMES, WITH_CONTAINERS, WORKER
+from .parts import LOAD, NAMES, WITH_CONTAINERS, WORKER, Qualification
 from .rows import GUIDE, START
 from .scores import FAILED, KNOWN_DEFECT, NOT_TESTED, PASSED, RowState, Score, untested_defects
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from pathlib import Path
-
-    from ..series.record import Series
-    from .parts import Qualification
 
 MIN_LAST_CELL = 24  # columns
 ROWS = "warren.load.scorecard"  # the JUnit class of the rows

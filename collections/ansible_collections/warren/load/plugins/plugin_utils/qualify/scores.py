@@ -7,24 +7,20 @@ from __future__ import annotations
 
 import dataclasses
 import typing as t
+from collections.abc import Mapping, Sequence
 
 from ...module_utils.api import known_defects as known
 from ...module_utils.api.rollout_rpcs import UPDATE
 from ...module_utils.judge import cause_evidence, causes
 from ...module_utils.judge.conclusion import miss_text
+from ...module_utils.judge.model import Judgement
+from ...module_utils.records.measurements.tree import Measurements
 from ..report.wording import why_skipped
 from .excuses import Excused
-from .part_results import NO_CLUSTER, no_cluster_came_up
+from .failures import RowFailure
+from .part_results import NO_CLUSTER, PartResult, no_cluster_came_up
 from .parts import LOAD, NAMES, SERVICES, Qualification
 from .rows import CHECKS, GUIDE, LEAKS, OTHERS, START, UPDATES, Guarantee, check_of_defect
-
-if t.TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from ...module_utils.judge.model import Judgement
-    from ...module_utils.records.measurements.tree import Measurements
-    from .failures import RowFailure
-    from .part_results import PartResult
 
 RowState = t.Literal["passed", "failed", "known defect", "not tested"]
 PASSED: t.Final = "passed"

@@ -10,23 +10,18 @@ A line is a list of (text, style) pairs, so the same lines give both the colored
 from __future__ import annotations
 
 import itertools
-import typing as t
+from collections.abc import Callable, Iterable, Iterator
 from pathlib import PurePath
 
 from ..ansible_glue import shell
-from ..display.blocks import Note, Section
+from ..display.blocks import Fact, Note, Section, Table
 from ..display.ci_commands import without_workflow_commands
 from ..display.columns import WIDTH, Line, clean, note_lines, pad, width, with_command, wrap, wrapped
 from ..display.wording import advice_and_command
 from ..results.model import Results
 from .content import content
+from .model import Problem, Report, ReportedObjective
 from .wording import FINDING_SIGNS, MARK_SENTENCES, SIGNS
-
-if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
-
-    from ..display.blocks import Fact, Table
-    from .model import Problem, Report, ReportedObjective
 
 MAX_TABLE_WIDTH = 80  # maximum width of a table, in columns
 

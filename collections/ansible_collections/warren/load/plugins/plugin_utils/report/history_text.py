@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import copy
 import itertools
-import typing as t
+from collections.abc import Iterable, Iterator, Sequence
 
 from ...module_utils.generator.checks.fields import FieldDifference, describe
 from ...module_utils.generator.checks.writes import ACKNOWLEDGED, REFUSED
@@ -31,10 +31,6 @@ from ..results.history_entries import (
     WriteEntry,
 )
 from .model import ExampleStory
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
 
 MAX_BRIEF = 10  # entries outside of the page
 MIN_ROUTINE = 3  # of those, if there are as many

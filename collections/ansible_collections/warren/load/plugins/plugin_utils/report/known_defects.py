@@ -5,15 +5,11 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterator
 
 from ...module_utils.api.known_defects import ABSENT, MANUAL, NOT_TESTED, SEEN
 from ..measure.entries import Entry, fact
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from ..results.model import Results
+from ..results.model import Results
 
 
 def _by_state(document: Results) -> tuple[list[str], list[str], list[str]]:

@@ -10,15 +10,12 @@ import re
 import typing as t
 import urllib.parse
 
-from ..display.blocks import Note
+from ..display.blocks import Note, Section, Table
 from ..display.columns import clean
+from ..explain.findings.evidence import Finding
 from .banner import render, section_lines
+from .model import Problem, Report, ReportedObjective
 from .wording import log_labels
-
-if t.TYPE_CHECKING:
-    from ..display.blocks import Section, Table
-    from ..explain.findings.evidence import Finding
-    from .model import Problem, Report, ReportedObjective
 
 MOST_FINDINGS = 15
 MOST_PROBLEMS = 5

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import dataclasses
 import statistics
-import typing as t
 from collections import Counter
+from collections.abc import Iterator
 
 from ...module_utils.api.timers import HEARTBEAT, WORKER_POLL
 from ...module_utils.records.measurements.resources import HollowStats
@@ -18,9 +18,6 @@ from ..measure.entries import Entry, fact, main_fact
 from ..measure.rounds import in_rounds
 from ..results.model import Results
 from .command import global_command
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator
 
 MIN_NODES = 3  # with fewer nodes, there is no median to compare a node with
 MAX_NODES = 100_000  # a document that claims more ready nodes is corrupt

@@ -13,7 +13,7 @@ from pathlib import Path
 from markupsafe import escape
 
 from ...module_utils.text.masking import Secrets
-from ..display.columns import clean
+from ..display.columns import Line, clean
 from ..display.wording import display_path
 from ..results.model import Results
 from ..results.results_error import ResultsError
@@ -26,10 +26,6 @@ from .markdown import report_markdown
 from .model import Report
 from .screen import COLUMNS, verbose, warn
 from .terminal_summary import summary
-
-if t.TYPE_CHECKING:
-    from ..display.columns import Line
-
 
 PAGE = "report.html"
 

@@ -7,16 +7,12 @@
 from __future__ import annotations
 
 import shutil
-import typing as t
 
 from ansible.utils.color import ANSIBLE_COLOR, stringc
 from ansible.utils.display import Display
 
-from ..display.columns import WIDTH
+from ..display.columns import WIDTH, Line
 from .banner import STYLES, render
-
-if t.TYPE_CHECKING:
-    from ..display.columns import Line
 
 # The terminal's width is read on import, in Ansible's main process, because a forked worker has no terminal.
 COLUMNS = max(40, min(WIDTH, shutil.get_terminal_size().columns - 1))

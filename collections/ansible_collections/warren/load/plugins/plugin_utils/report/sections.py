@@ -7,8 +7,9 @@
 from __future__ import annotations
 
 import itertools
-import typing as t
+from collections.abc import Callable, Iterator, Sequence
 
+from ...module_utils.judge.model import Judgement
 from ...module_utils.records.figures import Figure, Spread
 from ...module_utils.records.measurement import read, tail_of, value_of
 from ...module_utils.records.measurements.calls import LatencyResult, MethodCalls, ProbeServices
@@ -31,11 +32,6 @@ from ..profiles.profile_lines import cost, pages_text, summary
 from ..results.model import Results, program_of
 from . import known_defects, nodes
 from .wording import audit_text, build_text, objective_caveats, seconds_text
-
-if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-
-    from ...module_utils.judge.model import Judgement
 
 # The metrics that are shown for a built-in step. A custom step shows all of its metrics.
 STEP_FIGURES = ("created", "running", "deleted", "duration")

@@ -5,22 +5,17 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterator
 from pathlib import PurePath
 
 from ...module_utils.judge.cause_table import SLOW_HARDWARE
 from ...module_utils.text.units import pluralize
-from ..display.columns import WIDTH, clean, pad, width, with_command, wrap
+from ..display.columns import WIDTH, Line, clean, pad, width, with_command, wrap
 from ..explain.findings.evidence import BUSY, CLEANUP, NOTICE
 from .banner import logs_lines, problem_lines, summary_lines
+from .model import Report
 from .problem_text import MAX_EVIDENCE
 from .wording import FINDING_SIGNS
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from ..display.columns import Line
-    from .model import Report
 
 MAX_WARNINGS = 3  # besides those that are always shown
 MAX_FACTS = 16  # in one section; a scenario can repeat a fault many times

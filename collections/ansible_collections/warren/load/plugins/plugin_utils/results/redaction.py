@@ -21,12 +21,9 @@ from ...module_utils.records.measurement import text_at, texts_at, tree_at
 from ...module_utils.text.masking import Secrets, is_secret
 from ...module_utils.text.secret_values import is_distinctive
 from ..ansible_glue import ansible_compat
+from ..ansible_glue.ansible_compat import CallbackTaskResult, Play
 from ..ansible_glue.variables import EVALUATED, SERVICE_VALUES, hosts_in_use
 from ..paths import COLLECTION
-
-if t.TYPE_CHECKING:
-    from ..ansible_glue.ansible_compat import CallbackTaskResult, Play
-
 
 DEPTH = 8  # how many levels of a nested variable are searched
 SKIPPED_VARIABLES = ("hostvars", "vars", "groups")  # variables not searched, because they only duplicate other data

@@ -8,24 +8,18 @@ Each run gets the parent's hosts and settings. Afterwards, what it has recorded 
 
 from __future__ import annotations
 
-import typing as t
-
 from ansible import context
+from ansible.template import Templar
 
 from ...module_utils.text.units import all_of
-from ..ansible_glue.ansible_compat import load_extra_vars
+from ..ansible_glue.ansible_compat import DataLoader, load_extra_vars
+from ..ansible_glue.variables import Variables
+from ..results.model import Results
 from ..run import cluster_lookup
 from ..run.begin import recorded
 from ..settings.declarations import PREFIX, setting_of
+from ..settings.model import Settings
 from . import inheritance, inputs, launch
-
-if t.TYPE_CHECKING:
-    from ansible.template import Templar
-
-    from ..ansible_glue.ansible_compat import DataLoader
-    from ..ansible_glue.variables import Variables
-    from ..results.model import Results
-    from ..settings.model import Settings
 
 SCENARIO = "warren.load.scenario"
 

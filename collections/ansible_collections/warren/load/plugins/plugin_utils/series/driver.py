@@ -11,22 +11,19 @@ import dataclasses
 import time
 import typing as t
 import xml.etree.ElementTree as ET
+from collections.abc import Callable, Collection, Mapping
+from pathlib import Path
 
 from ...module_utils.node.processes.supervision import log_tail
 from ...module_utils.text.units import clock
 from ..ansible_glue import shell
 from ..compare.sets import read_set
 from ..results.loader import load
+from ..results.model import Results
 from ..results.results_error import ResultsError
 from ..results.run_folders import prepare, runs_in
 from .record import SIDE_BY_SIDE, Attempt, Series
-
-if t.TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping
-    from pathlib import Path
-
-    from ..results.model import Results
-    from .request import SideProgram
+from .request import SideProgram
 
 # The series stops after this many consecutive errors on one side (base or new) of a comparison.
 # If that side has had no successful run yet, the series stops one error earlier.

@@ -5,16 +5,12 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Callable
 
 from ..compare import gate
 from ..compare.changes import UNKNOWN
 from ..results.results_error import reporting_damaged_results
-
-if t.TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from .record import Series
+from .record import Series
 
 
 def needs_more_runs(series: Series, threshold: float) -> bool:

@@ -15,21 +15,17 @@ import dataclasses
 import functools
 import os
 import pickle
-import typing as t
 from pathlib import Path
 
 from ansible import constants
 
 from ..ansible_glue import ansible_state
-from ..ansible_glue.ansible_compat import inventory_variables
+from ..ansible_glue.ansible_compat import Play, inventory_variables
 from ..ansible_glue.command_line import FROM_PARENT
 from ..ansible_glue.variables import COMPANIONS, EVALUATED, SHARERS, STANDBY, Variables, hosts_in_use, magic_variables
 from ..settings import evaluation
 from ..settings.cluster.inventory import SANDBOX_RANGE
 from .supervisor import PIPE_VARIABLE
-
-if t.TYPE_CHECKING:
-    from ..ansible_glue.ansible_compat import Play
 
 PLUGIN = "warren.load._parent"
 # The variables that the series' own plays have set.

@@ -6,9 +6,12 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Mapping, Sequence
+
+from ansible.template import Templar
 
 from ...module_utils.text.secret_values import REMOVED
+from ..ansible_glue.ansible_compat import DataLoader
 from ..ansible_glue.variables import magic_variables
 from ..results.model import RunDescription
 from ..results.plain_data import plain
@@ -19,13 +22,6 @@ from ..settings.declarations import PREFIX, SETTINGS
 from ..settings.public_variables import public_variables
 from .record import names_in
 from .request import SideProgram
-
-if t.TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from ansible.template import Templar
-
-    from ..ansible_glue.ansible_compat import DataLoader
 
 # The settings that may change when a series is resumed. The Warren binary is compared by hash, so it may move.
 _MAY_DIFFER = ("resume", "confirm", "wipe", "results_dir", "binary", "binary_sha256")

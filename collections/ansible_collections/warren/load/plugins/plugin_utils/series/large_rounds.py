@@ -7,15 +7,12 @@ from __future__ import annotations
 
 import dataclasses
 import typing as t
+from collections.abc import Callable, Iterator
 
 from ..compare import sizes
+from .record import Series
 from .round_runner import TRACES, RoundBatch
 from .sides import RoundLoad
-
-if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from .record import Series
 
 ROUNDS, CLOSE_CALL_ROUNDS = 3, 5  # for each size
 _SECONDS = 15.0  # a whole number of the periods of v1.6.0's scheduler, heartbeats and metrics

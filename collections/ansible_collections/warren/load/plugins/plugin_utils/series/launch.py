@@ -14,6 +14,7 @@ import select
 import subprocess
 import sys
 import typing as t
+from collections.abc import Callable, Collection, Mapping, Sequence
 from pathlib import Path
 
 from ansible import constants
@@ -24,12 +25,8 @@ from ..display.wording import display_path
 from ..paths import COLLECTION
 from ..results.results_error import ResultsError
 from . import inheritance, supervisor
-
-if t.TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping, Sequence
-
-    from .display import SeriesDisplay
-    from .driver import RunSpec, SeriesProgress
+from .display import SeriesDisplay
+from .driver import RunSpec, SeriesProgress
 
 Key = t.TypeVar("Key")
 

@@ -6,17 +6,14 @@
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Iterator, Sequence
 
 from ...module_utils.text.units import all_of
 from ..settings.declarations import PREFIX, SETTINGS
+from ..settings.model import Settings
+from ..settings.values import Public
 from .request import QUICK_SERVICES
 from .sides import RoundLoad
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from ..settings.model import Settings
-    from ..settings.values import Public
 
 MAX_CONTAINERS, MAX_WORKERS = 300, 10
 # A round honours no setting of these sections, except for _HONOURED.

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import dataclasses
 import os
-import typing as t
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 from ...module_utils.api.known_defects import MANAGER_JOIN
@@ -21,9 +21,6 @@ from ..plan.scenario_files import built_in_names
 from ..results.results_error import ResultsError
 from ..settings.follow_up import follow_up
 from ..settings.model import RunningNode, Settings
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
 
 MAX_RUNS = 1000
 # The quick scenario is used for up to QUICK_SERVICES services. With more, its call rate would be too high.

@@ -8,25 +8,20 @@ from __future__ import annotations
 import functools
 import secrets
 import typing as t
+from collections.abc import Callable, Mapping
 from pathlib import Path
 
 from ...module_utils.generator.side_by_side import work_folder
+from ...module_utils.generator.side_by_side.spec import SideResult, Spec
 from ...module_utils.node.inspection.host import parse_version
 from ..measure.tested_hosts import INTERNAL
 from ..results.results_error import ResultsError
 from ..run.state import Result
+from ..settings.model import Settings
 from .driver import StoppedError
 from .method import SideBySideObstacle
-from .request import SIMULATOR
-from .sides import role_defaults
-
-if t.TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from ...module_utils.generator.side_by_side.spec import SideResult, Spec
-    from ..settings.model import Settings
-    from .request import SideProgram
-    from .sides import Context
+from .request import SIMULATOR, SideProgram
+from .sides import Context, role_defaults
 
 DEADLINE = 3600.0  # seconds that a round may take beyond its planned calls; each call has its own timeout
 LOCK_EXPIRY = 3600.0  # the lock also lasts for as long as a round renews its lease

@@ -8,8 +8,10 @@ from __future__ import annotations
 import base64
 import re
 import typing as t
+from collections.abc import Mapping, Sequence
+from pathlib import Path
 
-from ...module_utils.generator.side_by_side.spec import CHECKS
+from ...module_utils.generator.side_by_side.spec import CHECKS, SideResult
 from ...module_utils.judge import per_step, rows
 from ...module_utils.judge.judging import Objectives
 from ...module_utils.records.measurements.profiles import ProfileReport
@@ -18,26 +20,19 @@ from ...module_utils.records.measurements.tree import Measurements
 from ...module_utils.records.sampling import SamplerResult
 from ...module_utils.records.shapes import load
 from ...module_utils.records.step import StepRecord
+from ...module_utils.text.masking import Secrets
 from ..measure.containers import fleet_stats
 from ..measure.processes import process_figures
 from ..phases.folding import Observations
+from ..phases.step import StepOutline
 from ..report import reports
 from ..results.file_masking import mask_file_content
-from ..results.model import Owed
+from ..results.model import Environment, Owed, Results
 from ..results.plain_data import encode
 from ..results.run_folders import prepare, write
 from ..run.end import verdict
 from ..run.end.assembly import TimedRun, assemble
 from ..run.end.fold import Recorded
-
-if t.TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from pathlib import Path
-
-    from ...module_utils.generator.side_by_side.spec import SideResult
-    from ...module_utils.text.masking import Secrets
-    from ..phases.step import StepOutline
-    from ..results.model import Environment, Results
 
 # The objectives for which a round has measurements.
 OBJECTIVES = (

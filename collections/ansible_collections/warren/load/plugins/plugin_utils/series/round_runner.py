@@ -17,9 +17,11 @@ import datetime
 import functools
 import os
 import shutil
-import typing as t
+from collections.abc import Callable, Mapping, Sequence
+from pathlib import Path
 
 from ...module_utils.generator.checks import read_back
+from ...module_utils.generator.side_by_side.spec import SideResult, SideSpec, Spec
 from ...module_utils.records import shapes
 from ...module_utils.records.measurement import require
 from ...module_utils.records.run_names import new_run_id
@@ -27,30 +29,21 @@ from ...module_utils.text.masking import Secrets
 from ...module_utils.text.untrusted import displayable_url
 from ..compare.compared_measures import compared_objectives
 from ..paths import COLLECTION
-from ..results.model import Environment
+from ..results.model import Environment, Results
 from ..results.plain_data import plain
 from ..results.redaction import collect_secrets
 from ..results.run_folders import write
 from ..run import cluster_lookup
 from ..run.begin import recorded
 from ..run.controller import describe_controller
+from ..run.end.assembly import TimedRun
 from ..settings.public_variables import public_variables
 from . import round_results
 from .driver import StoppedError
-from .request import QUICK, SIMULATOR
-from .sides import RoundLoad, side_settings, side_spec
-
-if t.TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-    from pathlib import Path
-
-    from ...module_utils.generator.side_by_side.spec import SideResult, SideSpec, Spec
-    from ..results.model import Results
-    from ..run.end.assembly import TimedRun
-    from .record import Series
-    from .request import SideProgram
-    from .round_host import Installed, RoundHost
-    from .sides import Context
+from .record import Series
+from .request import QUICK, SIMULATOR, SideProgram
+from .round_host import Installed, RoundHost
+from .sides import Context, RoundLoad, side_settings, side_spec
 
 TRACES = "traces"  # the folder of a series that has the profiles of the RPCs that changed
 DEFAULTS = {

@@ -10,25 +10,20 @@ from __future__ import annotations
 
 import dataclasses
 import functools
-import typing as t
+from collections.abc import Callable, Mapping, Sequence
 
 from ...module_utils.text.units import all_of
 from ..compare import gate, sizes
-from ..compare.changes import SLOWER
+from ..compare.changes import SLOWER, Change
 from ..compare.profiles.call_traces import worth_tracing
 from ..results.results_error import reporting_damaged_results
+from .display import SeriesDisplay
 from .driver import Driver, InProcess, RunSpec, SeriesProgress
 from .extension import needs_more_runs, run_extended
 from .large_rounds import LargeRounds
+from .record import Series
+from .request import SideProgram
 from .round_runner import TRACES, RoundBatch, Rounds
-
-if t.TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from ..compare.changes import Change
-    from .display import SeriesDisplay
-    from .record import Series
-    from .request import SideProgram
 
 
 def has_pending_rounds(series: Series, threshold: float) -> bool:

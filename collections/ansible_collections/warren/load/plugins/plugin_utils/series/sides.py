@@ -10,27 +10,24 @@ from __future__ import annotations
 
 import dataclasses
 import typing as t
+from collections.abc import Callable, Mapping
+
+from ansible.template import Templar
 
 from ...module_utils.files import ISSUED_CERTIFICATE, implies_tls, is_issued_certificate
 from ...module_utils.generator.side_by_side.namespaces import ADDRESSES
+from ...module_utils.generator.side_by_side.spec import SideSpec, Start
 from ...module_utils.generator.workload import workload
 from ...module_utils.text.units import duration_seconds
+from ..ansible_glue.ansible_compat import DataLoader
 from ..paths import COLLECTION
 from ..run.state import Result
 from ..settings.cluster.topology import SCALES
 from ..settings.cluster_facts import node_flags
+from ..settings.model import Settings
+from ..settings.values import Public
 
-if t.TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from ansible.template import Templar
-
-    from ...module_utils.generator.side_by_side.spec import SideSpec, Start
-    from ..ansible_glue.ansible_compat import DataLoader
-    from ..settings.model import Settings
-    from ..settings.values import Public
-
-    Context = tuple[Mapping[str, object], Templar, DataLoader]
+Context = tuple[Mapping[str, object], Templar, DataLoader]
 
 MANAGER, WORKERS = "manager-1", "hollow-workers"
 

@@ -7,17 +7,13 @@
 from __future__ import annotations
 
 import statistics
-import typing as t
 
 from ...display.blocks import Chart
+from ...measure.measures import Measure
 from ...report.html.charts_base import BLUE, GRAY, GREEN, RED, escape_label
 from ..run_summaries import measures_of
-from .groups import program_change_indexes
+from .groups import RunGroup, program_change_indexes
 from .wording import run_date
-
-if t.TYPE_CHECKING:
-    from ...measure.measures import Measure
-    from .groups import RunGroup
 
 LEGEND = (
     "Each dot is a run, oldest first, and the gray line is the median. A dotted line marks a new build. A red or green "

@@ -9,7 +9,8 @@ from __future__ import annotations
 import dataclasses
 import datetime
 import os
-import typing as t
+from collections.abc import Iterator
+from pathlib import Path
 
 from ....module_utils.text import untrusted
 from ....module_utils.text.masking import Secrets
@@ -18,10 +19,6 @@ from ...results.results_error import ResultsError, reporting_damaged_results
 from ...results.run_folders import RUN_ID
 from ..run_summaries import RunSummary, merge_equivalent_hosts, merge_releases, record
 from ..sets import was_aborted
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
 
 ACCEPTED = "accepted"  # the file that marks a run whose level a person accepted
 _SIDES = ("base", "new")  # the subfolders for the two sides of an A/B test

@@ -11,15 +11,13 @@ import dataclasses
 import itertools
 import math
 import typing as t
+from collections.abc import Iterable, Sequence
 
 from ....module_utils.stats.change_points import change_points, min_series_length, serial_correlation
 from ...measure.measures import Measure
 from ..changes import is_ratio_comparable
 from ..compared_measures import SEND_LAG
 from ..run_summaries import RunSummary, measures_of
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
 
 FALSE_ALARM_RATE = 0.05  # the accepted chance of a false change point in a group of runs, split among its measures
 # The correlation between consecutive runs is assumed to be 0.3 a priori. This prior weighs as much as 60 runs.

@@ -11,7 +11,7 @@ import datetime
 import itertools
 import math
 import statistics
-import typing as t
+from collections.abc import Iterator, Sequence
 
 from ....module_utils.text.units import pluralize, quantity, truncate_list
 from ...measure.measures import Measure
@@ -25,12 +25,8 @@ from ..gate import THRESHOLD
 from ..reports.cause_blocks import Block, merged, named
 from ..run_summaries import RunSummary, measures_of
 from . import wording
+from .folder import Runs
 from .groups import RunGroup, positive_offset
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from .folder import Runs
 
 CURRENT_WINDOW = datetime.timedelta(hours=12)  # only runs that started this close to the newest run count as current
 # For this long, a regression seen on other hosts is also reported for a current group too new to detect it.

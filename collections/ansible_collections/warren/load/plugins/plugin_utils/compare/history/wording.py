@@ -7,16 +7,12 @@
 from __future__ import annotations
 
 import re
-import typing as t
+from collections.abc import Sequence
 
 from ....module_utils.text.units import pluralize, quantity
-
-if t.TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from ..run_summaries import RunSummary
-    from .folder import Runs
-    from .groups import MedianShift, RunGroup
+from ..run_summaries import RunSummary
+from .folder import Runs
+from .groups import MedianShift, RunGroup
 
 
 def run_date(run: RunSummary) -> str:

@@ -10,22 +10,18 @@ import dataclasses
 import math
 import typing as t
 from collections import Counter
+from collections.abc import Iterator, Sequence
+from pathlib import Path
 
 from ....module_utils.generator.side_by_side.spec import TRACE_FILE, Trace
 from ....module_utils.text import untrusted
 from ....module_utils.text.units import quantity
 from ...profiles.pprof.profile import Frame
-from ..changes import FASTER, SLOWER
+from ..changes import FASTER, SLOWER, Change
 from .explanations import causes
 from .profile_gains import Gain, display_name
 from .profile_owners import StackOwner, owner, stable_name
 from .profile_usage import CPU, WAITING, Stack, read_stacks
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from pathlib import Path
-
-    from ..changes import Change
 
 MIN_DEVIATIONS = 3.5  # a gain must exceed the sampling error this many times
 _STALL_FACTOR = 10  # the longest wait is mentioned if it is this many times the mean gain

@@ -11,17 +11,13 @@ from __future__ import annotations
 
 import re
 import statistics
-import typing as t
+from collections.abc import Sequence
 
 from ....module_utils.text.units import convert
+from ...measure.measures import Measure
+from ..changes import Change
+from .profile_gains import Gain
 from .profile_usage import ALLOCATIONS, CPU, HEAP, WAITING
-
-if t.TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from ...measure.measures import Measure
-    from ..changes import Change
-    from .profile_gains import Gain
 
 # A true cause may show only half of a loss: traced calls find warm caches, and the garbage collector has its own cost.
 MIN_PART = 1 / 3

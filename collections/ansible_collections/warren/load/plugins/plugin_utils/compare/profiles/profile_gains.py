@@ -14,7 +14,9 @@ from __future__ import annotations
 import math
 import statistics
 import typing as t
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
+from pathlib import Path
 
 from ....module_utils.stats.shifts import Shift, welch
 from ....module_utils.text import untrusted
@@ -22,15 +24,9 @@ from ....module_utils.text.units import all_of, number, pluralize, truncate_list
 from ...profiles.pprof.flame import runs_flame_graph
 from ...profiles.pprof.profile import ValueType
 from ...profiles.pprof.views import strip_import_path
-from .profile_owners import function_names
+from .profile_owners import StackOwner, function_names
 from .profile_shares import FunctionUsage, RunUsage, UsageBreakdown, mean_rates
 from .profile_usage import ALLOCATIONS, CPU, HEAP, ProfileUsage, read_usage
-
-if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
-    from pathlib import Path
-
-    from .profile_owners import StackOwner
 
 ALPHA = 0.05  # two-sided significance level; gains and savings each have half of this as their false alarm rate
 MIN_RELATIVE_INCREASE = 0.05  # minimum increase to report, as a fraction of the function's usage in the base runs

@@ -10,14 +10,11 @@ import functools
 import posixpath
 import re
 import typing as t
+from collections.abc import Collection, Iterable
 
 from ...profiles.analysis import MODULE, WARREN
 from ...profiles.pprof import views
-
-if t.TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
-
-    from .profile_usage import ProfileUsage, Stack
+from .profile_usage import ProfileUsage, Stack
 
 _WARREN_LOGIC = re.compile(WARREN)
 _HANDLER = re.compile(r"/api/proto\._[A-Za-z0-9]+_(\w+)_Handler$|/pkg/api\.\(\*Server\)\.([A-Z]\w*)$")

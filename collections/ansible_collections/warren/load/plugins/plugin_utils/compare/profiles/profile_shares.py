@@ -9,13 +9,10 @@ from __future__ import annotations
 import collections
 import statistics
 import typing as t
+from collections.abc import Callable, Collection, Sequence
 
 from .profile_owners import StackOwner, owner, stable_name
-
-if t.TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Sequence
-
-    from .profile_usage import ProfileUsage, Stack
+from .profile_usage import ProfileUsage, Stack
 
 MIN_CALLS = 10
 # To count for an API method, a profile needs this fraction of the calls that the busiest profile has for that method.

@@ -13,7 +13,9 @@ import re
 import statistics
 import typing as t
 import zlib
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from pathlib import Path
 
 from ....module_utils.generator.engine.recording import WRONG_REPLY_PREFIX
 from ....module_utils.records.measurements.calls import LatencyResult, ThroughputResult
@@ -22,15 +24,10 @@ from ....module_utils.records.measurements.tree import Measurements
 from ...profiles.analysis import OBSERVER_FUNCTIONS
 from ...profiles.earlier_captures import FILE
 from ...profiles.pprof import reading, views
+from ...profiles.pprof.profile import Frame
 from ...results.loader import load
 from ...results.model import Results, program_of
 from ...results.results_error import ResultsError
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-    from pathlib import Path
-
-    from ...profiles.pprof.profile import Frame
 
 CPU, ALLOCATIONS, HEAP = "CPU", "allocations", "heap"
 WAITING = "waiting"  # the time that goroutine dumps show

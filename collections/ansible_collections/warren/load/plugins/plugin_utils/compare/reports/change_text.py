@@ -9,20 +9,16 @@ import itertools
 import math
 import statistics
 import typing as t
+from collections.abc import Sequence
 
 from ....module_utils.text.units import all_of, pluralize, quantity, truncate_list
 from ...ansible_glue import command_line
 from ...report.model import ChangeVerdict
 from ..changes import MIN_RUNS, NO_CHANGE, SLOWER, UNKNOWN, Change, is_ratio_comparable
 from ..profiles.explanations import causes, profile_kind
-from ..profiles.profile_gains import distinct
+from ..profiles.profile_gains import Gain, distinct
 from ..sizes import improvements, main_loss
 from .cause_blocks import Block, at_size
-
-if t.TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from ..profiles.profile_gains import Gain
 
 MAX_FUNCTIONS = 2
 _MAX_USEFUL_BOUND = 100  # percent

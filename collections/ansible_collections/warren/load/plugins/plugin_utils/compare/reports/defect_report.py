@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterable, Iterator, Sequence
 
 from ....module_utils.text.units import all_of
 from ...display.blocks import Note
@@ -13,9 +13,6 @@ from ...report.model import CaseState, JUnitCase
 from ..defects import NOT_FIXED, NOT_RULED_OUT, RARER, RELAPSED, REPAIRED, UNDECIDED, DefectChange
 from .cause_blocks import Block, at_size
 from .set_report import with_blocks
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
 
 JUNIT_CLASS = "warren.load.defects"
 _PREDICATES = {RELAPSED: "is back", NOT_FIXED: "is listed as fixed, but was seen", NOT_RULED_OUT: "may be back"}

@@ -9,19 +9,15 @@ from __future__ import annotations
 import collections
 import dataclasses
 import re
-import typing as t
+from collections.abc import Iterator, Sequence
+from pathlib import Path
 
 from ....module_utils.text.csv_cells import format_cell
 from ....module_utils.text.units import convert
+from ...measure.measures import Measure
 from ...results.model import Results
 from ...results.run_folders import prepare, write
 from ..run_summaries import RunSummary, measures_of, record
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-    from pathlib import Path
-
-    from ...measure.measures import Measure
 
 _ESCAPES = str.maketrans({"\\": "\\\\", '"': '\\"'})  # OpenMetrics escapes; records never contain line breaks
 # Each entry is (our unit, conversion factor, unit in the export format).

@@ -7,26 +7,23 @@ from __future__ import annotations
 
 import collections
 import typing as t
+from collections.abc import Hashable, Iterator, Sequence
 
 from ....module_utils.records.measurements.services import CreateResult
 from ....module_utils.text.units import pluralize, truncate_list
 from ...ansible_glue import shell
 from ...display.wording import display_path
+from ...measure.measures import Measure
 from ...measure.processes import start_crashes
 from ...report.content import run_problems
 from ...report.model import Problem
 from ...report.wording import sentence
+from ...results.model import Results
 from .. import crashes
 from ..compared_measures import derives_from
 from ..outcomes import CERTAIN_FAILURES, Excess, failed_objectives
 from ..sets import RunSet, abort_reason
 from .cause_blocks import Block, at_size
-
-if t.TYPE_CHECKING:
-    from collections.abc import Hashable, Iterator, Sequence
-
-    from ...measure.measures import Measure
-    from ...results.model import Results
 
 _STABILITY = "process-stability"
 _PREDICATES = {"fail": "failed", "not judged": "could not be judged", "red": "did not pass"}

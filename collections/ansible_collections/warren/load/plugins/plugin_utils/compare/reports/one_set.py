@@ -11,15 +11,18 @@ import dataclasses
 import math
 import statistics
 import typing as t
+from collections.abc import Iterator, Sequence
 
 from ....module_utils.judge.model import RunVerdict
 from ....module_utils.stats.shifts import mean
 from ....module_utils.text.units import number, pluralize, quantity
 from ...display.blocks import Section, Table
+from ...measure.measures import Measure
 from ...report.junit import objective_case
 from ...report.model import CaseState, JUnitCase
 from ..changes import is_ratio_comparable
 from ..conditions import changed_settings_error
+from ..sets import RunSet
 from .cause_blocks import merged, named
 from .failed_runs import all_failures
 from .set_report import (
@@ -31,12 +34,6 @@ from .set_report import (
     describe_programs,
     remarks,
 )
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from ...measure.measures import Measure
-    from ..sets import RunSet
 
 METHOD = (
     "Values are geometric means of the runs, with a 95 % interval. Spread is the standard deviation between runs. "

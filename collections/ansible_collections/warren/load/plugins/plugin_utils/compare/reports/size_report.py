@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterator
 
 from ...display.wording import display_path
 from ...settings.follow_up import follow_up
@@ -15,9 +15,6 @@ from ..outcomes import missing_measures
 from ..sizes import SKIPPED, SizeOutcome, likely_losses
 from . import change_text, defect_report, failed_runs
 from .cause_blocks import Block, named
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 def problems(size: SizeOutcome) -> list[Block]:

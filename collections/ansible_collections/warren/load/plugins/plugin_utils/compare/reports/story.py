@@ -5,26 +5,22 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterator, Mapping, Sequence
 
 from ....module_utils.text.units import all_of, pluralize, truncate_list
 from ...display.blocks import Note, Section
 from ...report.wording import sentence
 from .. import crashes
 from ..changes import FASTER, SLOWER, UNKNOWN
+from ..defects import DefectChange
 from ..gate import ERROR, Gate
 from ..outcomes import failed_objectives, invalid_sides, missing_measures
+from ..profiles.profile_gains import Gains
+from ..sets import RunSet
+from ..sizes import SizeOutcome
 from . import change_text, defect_report, failed_runs, size_report
 from .cause_blocks import Block, at_size, merged, named
 from .set_report import SummaryStory
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from ..defects import DefectChange
-    from ..profiles.profile_gains import Gains
-    from ..sets import RunSet
-    from ..sizes import SizeOutcome
 
 
 def tell(

@@ -10,7 +10,7 @@ Single runs allow no statistics, so the report never calls a change significant.
 from __future__ import annotations
 
 import dataclasses
-import typing as t
+from collections.abc import Iterator
 
 from ....module_utils.api.known_defects import DEFECTS, NOT_TESTED
 from ....module_utils.judge.conclusion import VERDICTS
@@ -27,10 +27,6 @@ from ...results.model import Results, program_of
 from ..compared_measures import compared_objectives
 from ..conditions import differences, hollow_worker_notes
 from ..defects import state_in
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator
-
 
 CHANCE = (
     "With one run per side, any change here may be noise (≈ marks a change within the intervals of both values). For "

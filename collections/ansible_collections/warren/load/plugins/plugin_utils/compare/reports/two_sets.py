@@ -8,19 +8,22 @@ from __future__ import annotations
 
 import dataclasses
 import math
-import typing as t
+from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
 
 from ....module_utils.text.units import number, pluralize, truncate_list
 from ...display.blocks import Note, Section, Table
 from ...report.command import qualify_command
 from ...report.model import CaseState, ComparisonVerdict, JUnitCase, Problem
+from ...results.model import Results
 from ..changes import FASTER, MAX_SUGGESTED_RUNS, MIN_RUNS, NO_CHANGE, SLOWER, TAIL_TOLERANCE, UNKNOWN, Change, is_speed
 from ..conditions import changed_settings_error, hollow_worker_notes
+from ..defects import DefectChange
 from ..gate import BROKEN, ERROR, INVALID, Gate, decide, is_likely_loss
 from ..profiles.call_traces import trace_gains, worth_tracing
 from ..profiles.explanations import needs_heap
 from ..profiles.profile_gains import Gain, Gains, distinct, profile_gains
-from ..sets import paired_values
+from ..sets import RunSet, paired_values
 from ..sizes import SKIPPED, TOLERANCE_FACTOR, WRITE_FACTOR, SizeOutcome
 from . import defect_report, size_report
 from .cause_blocks import Block
@@ -36,14 +39,6 @@ from .set_report import (
     with_blocks,
 )
 from .story import tell
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-    from pathlib import Path
-
-    from ...results.model import Results
-    from ..defects import DefectChange
-    from ..sets import RunSet
 
 CHANGES = "warren.load.changes"
 METHOD = (

@@ -8,17 +8,13 @@ from __future__ import annotations
 
 import contextlib
 import json
-import typing as t
+import os
 from pathlib import Path
 
 from ...display.blocks import Chart
 from ...results.model import Results
 from . import charts_calls, charts_capacity, charts_cluster, charts_nodes, charts_processes, flame
 from .series import MALFORMED_DATA_ERRORS, ChartedRun
-
-if t.TYPE_CHECKING:
-    import os
-
 
 # The charts appear on the page in this order. Those with a time axis are adjacent, so that their axes line up.
 BUILDERS = (

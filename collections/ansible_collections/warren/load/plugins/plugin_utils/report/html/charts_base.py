@@ -7,16 +7,12 @@
 from __future__ import annotations
 
 import html
-import typing as t
+from collections.abc import Iterable, Sequence
 
 from ....module_utils.text.units import number
 from ...display.blocks import Table
 from ...display.columns import clean, clip
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from .series import ChartedRun, Row
+from .series import ChartedRun, Row
 
 # Each color has a contrast of about 3:1 or more on both a light and a dark page. Red is kept for faults and errors.
 BLUE, ORANGE, GREEN, PURPLE, TEAL, PINK, BROWN = PALETTE = (

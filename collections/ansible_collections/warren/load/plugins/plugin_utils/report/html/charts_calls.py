@@ -11,20 +11,15 @@ import itertools
 import math
 import re
 import statistics
-import typing as t
 from collections import defaultdict
+from collections.abc import Iterator
 
 from ....module_utils.stats.quantiles import quantile
 from ....module_utils.stats.summaries import has_enough_samples
 from ....module_utils.text.units import number, pluralize, quantity
 from ...display.blocks import Chart
 from . import charts_base as base
-from .series import without_round
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from .series import ChartedRun, Points, Row, SampledCalls
+from .series import ChartedRun, Points, Row, SampledCalls, without_round
 
 COLORS = {"reads": base.BLUE, "polls": base.TEAL, "creates": base.GREEN, "deletes": base.PURPLE}
 MIN_PLOTTED_MS = 0.01  # the lowest response time plotted, in ms, because a logarithmic axis cannot show zero

@@ -6,20 +6,16 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Iterator
 
 from ....module_utils.generator.capacity.answer import PREDICTED, fit_growth_curves
 from ....module_utils.generator.capacity.search import DIMENSIONS
+from ....module_utils.records.measurements.capacity import SizeRow
+from ....module_utils.stats.growth import GrowthCurve
 from ...display.blocks import Chart
 from ...phases.capacity import exponent_text, outcome_text
 from . import charts_base as base
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from ....module_utils.records.measurements.capacity import SizeRow
-    from ....module_utils.stats.growth import GrowthCurve
-    from .series import ChartedRun, Row
+from .series import ChartedRun, Row
 
 # Each entry is a chart's title, unit, and measurement labels. A curve is fitted to the chart's first measurement.
 CHARTS = (

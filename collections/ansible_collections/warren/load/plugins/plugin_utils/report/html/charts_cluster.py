@@ -12,6 +12,7 @@ import itertools
 import math
 import typing as t
 from collections import defaultdict
+from collections.abc import Iterator
 
 from ....module_utils.generator.polling.record_watch import container_times
 from ....module_utils.records.container_ids import ServiceLogs
@@ -22,12 +23,7 @@ from ...display.blocks import Chart
 from ...measure.containers.anatomy import MEANING
 from ...phases import standalone_phase
 from . import charts_base as base
-from .series import NODES, finite_float, rows, without_round
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from .series import ChartedRun, Points, Row, Span
+from .series import NODES, ChartedRun, Points, Row, Span, finite_float, rows, without_round
 
 MAX_CURVE_POINTS = 1500  # maximum points per curve
 TIMELINE_ROWS = 24

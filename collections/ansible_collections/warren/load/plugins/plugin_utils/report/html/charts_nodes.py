@@ -7,18 +7,14 @@
 from __future__ import annotations
 
 import math
-import typing as t
 from collections import Counter
+from collections.abc import Iterator, Sequence
 
 from ....module_utils.text.units import number
 from ...display.blocks import Chart
 from .. import nodes
 from . import charts_base as base
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from .series import ChartedRun, Row
+from .series import ChartedRun, Row
 
 MAX_LABELS = 10  # the maximum number of node names on an axis
 

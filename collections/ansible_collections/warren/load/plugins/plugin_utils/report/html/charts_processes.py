@@ -12,6 +12,7 @@ import math
 import statistics
 import typing as t
 from collections import Counter, defaultdict
+from collections.abc import Callable, Iterator
 
 from ....module_utils.records.figures import Figure
 from ....module_utils.records.measurement import read
@@ -19,14 +20,9 @@ from ....module_utils.text.units import quantity
 from ...display.blocks import Chart
 from ...display.columns import clean
 from . import charts_base as base
-from .series import RAFT, ChartedProcess, host_label
+from .series import RAFT, ChartedProcess, ChartedRun, Points, Row, host_label
 
-if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from .series import ChartedRun, Points, Row
-
-    Curve = list[float | None]
+Curve = list[float | None]
 
 MEGABYTE = 1 << 20
 MAX_SEPARATE_LINES = 6  # with more workers or hosts than this, a chart shows one band instead of a line for each

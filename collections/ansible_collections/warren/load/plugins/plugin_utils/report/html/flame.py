@@ -8,25 +8,20 @@ from __future__ import annotations
 
 import heapq
 import itertools
-import typing as t
 from collections import Counter
+from collections.abc import Iterator
 from pathlib import Path
 
+from ....module_utils.records.measurements.profiles import Capture
 from ...display.blocks import Chart
 from ...display.columns import clean
 from ...profiles.analysis import MODULE
 from ...profiles.pprof import reading
 from ...profiles.pprof.flame import FlameNode
-from ...profiles.pprof.profile import ProfileError
+from ...profiles.pprof.profile import Profile, ProfileError
 from ...profiles.pprof.views import origin, strip_import_path
 from . import charts_base as base
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from ....module_utils.records.measurements.profiles import Capture
-    from ...profiles.pprof.profile import Profile
-    from .series import ChartedRun
+from .series import ChartedRun
 
 MAX_FRAMES = 400  # maximum number of frames drawn, widest first; limited because each frame is an SVG element
 WIDTH_CHARS = 170  # characters that fit across the graph

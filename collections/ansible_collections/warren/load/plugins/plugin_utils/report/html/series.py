@@ -18,6 +18,7 @@ import re
 import typing as t
 import zlib
 from collections import defaultdict
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from ....module_utils.api.errors import NotLeader, from_message
@@ -29,9 +30,6 @@ from ...measure.clocks import Clocks
 from ...phases import PHASES
 from ...results.loader import parse_timestamp
 from ...results.model import Results
-
-if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
 
 Row = dict[str, t.Any]
 Points = list[tuple[float, float]]
