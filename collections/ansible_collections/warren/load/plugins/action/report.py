@@ -158,7 +158,7 @@ def _write_reports(document: Results, folder: Path, *, junit: bool) -> tuple[lis
     return [*files, *document["files"]], ""
 
 
-def _write_records(records: Mapping[str, object], folder: Path, secrets: Secrets) -> list[str]:
+def _write_records(records: Mapping[str, Mapping[str, object]], folder: Path, secrets: Secrets) -> list[str]:
     """Write each step's results to a separate JSON file. Return a list with the error message, or [] on success."""
     try:
         for key in filter(state_folder.NAME.fullmatch, records):

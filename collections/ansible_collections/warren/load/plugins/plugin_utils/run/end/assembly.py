@@ -76,7 +76,7 @@ class ReportOptions(t.TypedDict):
     audit: RunAudit
     judgement: t.NotRequired[JudgeResult | None]
     findings: list[str]
-    records: t.NotRequired[Mapping[str, object]]
+    records: t.NotRequired[Mapping[str, Mapping[str, object]]]
     files: t.NotRequired[list[str]]
     results_dir: t.NotRequired[str]
     work_dir: t.NotRequired[str | None]
