@@ -25,6 +25,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.junit import (
 )
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.assembly import assemble
 from ansible_collections.warren.load.tests.support.results_rules import strict_problems
+from ansible_collections.warren.load.tests.support.stored_runs import objective
 
 
 def document(cases, **changes):
@@ -104,7 +105,8 @@ def test_any_text_makes_a_strict_report(cases, name, properties):
     ],
 )
 def test_verdicts_become_states(verdict, state):
-    case = objective_case({"id": "x", "sentence": "y", "verdict": verdict, "value": 3.0, "unit": "ms", "limit": 1.0})
+    document = objective({"judgement": {"objectives": []}}, "x", 3.0, "ms", sentence="y", verdict=verdict, limit=1.0)
+    case = objective_case(*document["judgement"]["objectives"])
     assert case.state == state
     assert (case.classname, case.name) == ("warren.load.objectives", "x: y")
 
