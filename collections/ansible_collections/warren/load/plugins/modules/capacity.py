@@ -17,7 +17,7 @@ description:
     module tries is called a size. The module then bisects until it has found the cluster's limit to within 10 %.
   - At each size the module waits until all containers run, measures the latency of API calls and probe services, and
     judges the results. After a size has failed, the module goes back to the largest size that held, and checks that the
-    cluster has recovered.
+    cluster has recovered. A smaller size that misses after that overload is inconclusive.
   - The services of the last size that was tried stay on the cluster, and so do the added nodes that have
     containers of them. M(warren.load.cleanup) removes both.
 extends_documentation_fragment:
@@ -121,6 +121,10 @@ options:
     type: list
     elements: dict
     default: []
+  _stop_at_failure:
+    description: Internal. Ends the search at the first size that fails, so that it can go down on new clusters.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
@@ -156,7 +160,8 @@ EXAMPLES = r"""
 RETURN = r"""
 measurements:
   description:
-    - C(holds) is the largest size that held, and C(fails_at) is the smallest size at which Warren failed.
+    - C(holds) is the largest size that held, and C(fails_at) is the smallest size at which Warren failed
+      without an earlier overload.
     - C(rate) is the number of calls per second at which the size C(holds) held.
     - C(gave_out) names the bottleneck, and is V(warren), V(generator), V(hollow-workers) or V(shared-cpu). If the
       bottleneck is not V(warren), C(holds) is only a lower bound on Warren's capacity, and C(fails_at) is null.

@@ -10,12 +10,13 @@ import xml.etree.ElementTree as ET
 import pytest
 
 
-def test_a_search_finds_the_limit_and_judges_the_target(sandbox, tmp_path):
+def test_a_search_goes_down_on_a_new_cluster_and_judges_the_target(sandbox, tmp_path):
     untimed = ("api-latency-p50", "api-latency-p99", "scheduler-latency")
     (tmp_path / "objectives.yml").write_text(json.dumps([{"id": name, "disabled": True} for name in untimed]))
     run = sandbox.play(
         "capacity",
-        services=100,
+        services=120,
+        budget="9m",
         replicas=1,
         predict=1000,
         warren_load_capacity_max=140,
@@ -31,6 +32,9 @@ def test_a_search_finds_the_limit_and_judges_the_target(sandbox, tmp_path):
     measured = json.loads((latest / "results.json").read_text(encoding="utf-8"))["measurements"]
     found = measured["capacity"]
     assert (found["holds"], found["fails_at"], found["cause"], found["ended"]) == (130, 140, "creates", "")
+    assert [(row["size"], "new_cluster" in row) for row in found["sizes"]] == [(120, False), (140, False), (130, True)]
+    second = json.loads((latest / "new-clusters/130/latest/results.json").read_text(encoding="utf-8"))["measurements"]
+    assert second["resources"]["managers"][0]["pid"] != measured["resources"]["managers"][0]["pid"]
     assert all(row["memory"] > 10 for row in found["sizes"])
     assert (measured["cleanup"]["services_left"], measured["cleanup"]["containers_left"]) == (0, 0)
     assert "holds 130 services at 50 calls/s, fails at 140" in (latest / "report.txt").read_text(encoding="utf-8")

@@ -128,6 +128,8 @@ def miss_text(entry: Judgement) -> str:
     value_text, limit_text = quantity(value, unit), quantity(limit, unit)
     if entry.get("at_least"):
         value_text = f"at least {value_text}"
+    elif entry["direction"] == "above" and not value and (high := entry.get("high")):  # only that bound was measured
+        value_text = f"at most {quantity(high, unit)}"
     if wording := entry.get("if_missed"):
         return wording.replace("{value}", value_text).replace("{limit}", limit_text)
     if entry["verdict"] != "fail" and not is_failing(entry):

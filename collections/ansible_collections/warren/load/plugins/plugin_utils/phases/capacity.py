@@ -17,6 +17,7 @@ from ...module_utils.generator.capacity.answer import (
     WORKER_CAUSES,
     add_conclusions,
     bracketing_rows,
+    inconclusive_sizes,
     rank_failures,
 )
 from ...module_utils.generator.capacity.fleets import MIN_FAILED_CALLS
@@ -100,6 +101,8 @@ def held_text(measurements: Measurements) -> str:
 def undecided_advice(measurements: Measurements) -> str:
     """Return advice on how to extend a search that ended without finding the capacity."""
     search = measurements.capacity
+    if missed := inconclusive_sizes(search.sizes):
+        return f"Run again on a new cluster, with -e warren_load_capacity_start={missed[0]}."
     if search.gave_out not in (None, WARREN):
         return "Give the managers, the hollow workers and the generator hosts of their own."
     if search.holds == search.max_size:
@@ -160,6 +163,7 @@ class Capacity(Phase[CapacityResult]):
             "hollow_workers": options["hollow_pid_file"],
             "hollow_command": hollow_command + (["--ca-file", options["ca_file"]] if options["ca_file"] else []),
             "processes": [process for process in generator_sampler["processes"] if process["kind"] == "manager"],
+            "_stop_at_failure": options["owns_cluster"],
         }
 
     def deadline(self, options: StepOptions) -> float:
@@ -364,7 +368,8 @@ def outcome_text(row: SizeRow) -> str:
     if not row.failures:
         return "recovered" if row.recovery else "holds"
     failure = rank_failures(row)[0]
-    return f"{'not recovered' if row.recovery else 'fails'}: {LIMITED_BY.get(failure.of, failure.cause)}"
+    outcome = "not recovered" if row.recovery else "inconclusive" if row.after_overload else "fails"
+    return f"{outcome}: {LIMITED_BY.get(failure.of, failure.cause)}"
 
 
 def exponent_text(exponent: Figure) -> str:

@@ -75,6 +75,7 @@ class RunOptions(Settings):  # pylint: disable=duplicate-bases
     real_workers: bool
     registry_hosts: list[str]  # where an earlier playbook left the registry of the image archive
     ready_workers: int  # how many the preflight check found; 0 before it has run
+    owns_cluster: bool  # whether the run starts the cluster, and removes it when it ends
     discards_cluster: bool
     from_parent: list[str]  # the variables that a series, and not the user, has given the run
     long_list: bool  # whether the canaries must be enough to show a cap on lists, as in qualify.yml

@@ -96,7 +96,10 @@ def _migrate_measurements(measurements: Row) -> None:
     for table in ("managers", "workers", "others"):
         for process in _rows(_object(measurements.get("resources")).get(table)):
             _migrate_log(_object(process.get("log")))
-    for size in _rows(_object(measurements.get("capacity")).get("sizes")):
+    search = _object(measurements.get("capacity"))
+    if "holds" in search:
+        search.setdefault("bracket", {"value": search["holds"], "unit": "1"})
+    for size in _rows(search.get("sizes")):
         for failure in _rows(size.get("failures")):
             _migrate_capacity_failure(failure)
 

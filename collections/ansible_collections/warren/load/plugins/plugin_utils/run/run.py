@@ -254,6 +254,7 @@ class Run:
             "marks": self.marks,
             "real_workers": self.real_workers,
             "ready_workers": len(self.state.preflight.get("workers_ready", ())),
+            "owns_cluster": self.owns_cluster,
             "discards_cluster": self.discards_cluster,
             "from_parent": self.variables.get(FROM_PARENT, []),
             "long_list": bool(self.variables.get("_load_scorecard")),
@@ -384,8 +385,13 @@ class Run:
 
         Real workers still need the purge, because it is what makes them stop their containers.
         """
+        return self.owns_cluster and not self.real_workers
+
+    @property
+    def owns_cluster(self) -> bool:
+        """Whether the run starts the cluster, and removes it when it ends."""
         settings = self.settings
-        if not settings["ours"] or settings["keep"] or self.real_workers:
+        if not settings["ours"] or settings["keep"]:
             return False
         if settings["sandbox"]:
             return not settings["kept_nodes"]

@@ -309,7 +309,7 @@
   junit_name: The search finds a size that the cluster holds.
   source: "load testing guide, purposes: scale limits"
   statistic: count
-  path: capacity.holds
+  path: capacity.bracket
   unit: "1"
   direction: above
   scenarios: [capacity]

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import copy
 import typing as t
 
 from ...api.errors import TIMEOUT, facts_of
@@ -15,7 +16,8 @@ from ...records.record import NULL
 from ...stats.growth import MIN_SIZES, GrowthCurve
 from ...stats.starvation import is_starved
 from ...stats.summaries import number
-from .search import format_load_size, format_spread
+from ...text.units import all_of, clock
+from .search import GROWTH, format_load_size, format_spread, next_size
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -36,12 +38,20 @@ FITTED: dict[str, Callable[[Trial], float | None]] = {
     "cpu": lambda row: row.cpu,
 }
 PREDICTED = ("memory", "cpu")
-# Warren's load testing guide sets targets for the number of nodes, services and containers.
-# TARGETS maps "nodes", "services" and "containers" to their (search dimension, Ansible variable).
+
+
+class Target(t.NamedTuple):
+    """A quantity for which Warren's load testing guide sets a target, and the dimension and setting that raise it."""
+
+    dimension: str
+    setting: str
+    count_of: Callable[[SizeRow], int]
+
+
 TARGETS = {
-    "nodes": ("nodes", "warren_load_workers"),
-    "services": ("services", "warren_load_services"),
-    "containers": ("replicas", "warren_load_replicas"),
+    "nodes": Target("nodes", "warren_load_workers", lambda row: row.nodes),
+    "services": Target("services", "warren_load_services", lambda row: row.services),
+    "containers": Target("replicas", "warren_load_replicas", lambda row: row.containers),
 }
 
 
@@ -75,34 +85,85 @@ def rank_failures(row: Trial) -> list[SizeFailure]:
     return sorted(failures, key=lambda failure: failure.of != WARREN)
 
 
+def mark_overloads(rows: Sequence[SizeRow]) -> list[SizeRow]:
+    """Return copies of the rows, with ``after_overload`` set in each whose cluster had failed at a larger size."""
+    marked, largest_failed = [copy.copy(row) for row in rows], 0
+    for row in marked:
+        if row.new_cluster:
+            largest_failed = 0
+        if row.size < largest_failed:
+            row.after_overload = True
+        elif row.failures:
+            largest_failed = row.size
+    return marked
+
+
+def inconclusive_sizes(rows: Sequence[SizeRow]) -> list[int]:
+    """Return the sizes that missed after an overload, smallest first. A new cluster might hold them."""
+    return sorted(row.size for row in rows if row.failures and row.after_overload and not row.recovery)
+
+
 def bracketing_rows(rows: Sequence[SizeRow]) -> tuple[SizeRow | None, SizeRow | None]:
     """Return ``(held_row, failed_row)``: the rows of the largest size that passed and of the smallest that failed.
 
-    Each is None if there is no such size. Recovery checks, which repeat a smaller size after a failure, are ignored.
+    Each is None if there is no such size. Misses after an overload are ignored, and so are recovery checks.
     """
     search_rows = [row for row in rows if not row.recovery]
-    failed_row = min((row for row in search_rows if row.failures), key=lambda row: row.size, default=None)
+    failed_rows = (row for row in search_rows if row.failures and not row.after_overload)
+    failed_row = min(failed_rows, key=lambda row: row.size, default=None)
     passed_rows = [
         row for row in search_rows if not row.failures and (failed_row is None or row.size < failed_row.size)
     ]
     return max(passed_rows, key=lambda row: row.size, default=None), failed_row
 
 
+def following_size(search: CapacityResult) -> int | None:
+    """Return the size to try after those that ``search`` has tried, or None if it is done."""
+    held_row, _failed_row = bracketing_rows(search.sizes)
+    return next_size(
+        held_row.size if held_row else 0,
+        min((row.size for row in search.sizes if row.failures and not row.recovery), default=None),
+        search.min_size or 1,
+        search.max_size or 1,
+        search.required_sizes,
+        factor=search.sizes[-1].next_step.factor or GROWTH,
+    )
+
+
+def why_hopeless(rows: Sequence[SizeRow]) -> str:
+    """Return why a search must end after the last of ``rows``, or "" if it can go on."""
+    failures = rank_failures(rows[-1])
+    if any(failure.cause == "crash" for failure in failures):
+        return failures[0].evidence
+    if len(rows) > 1 and all(row.failures for row in rows) and failures[0].of != WARREN:
+        return "halving the load did not help"
+    return ""
+
+
+def out_of_budget(budget: float) -> str:
+    return f"the time budget of {clock(budget)} ran out"
+
+
 def add_conclusions(search: CapacityResult) -> CapacityResult:
     """Return a copy of ``search`` with what follows from its sizes: capacity, bottleneck, summary and growth curves."""
-    held_row, failed_row = bracketing_rows(search.sizes)
+    result = search | CapacityResult(sizes=mark_overloads(search.sizes))
+    held_row, failed_row = bracketing_rows(result.sizes)
     failures = rank_failures(failed_row) if failed_row else []
     root_failure = failures[0] if failures else None
-    warren_at_fault = root_failure is not None and root_failure.of == WARREN
-    result = search | CapacityResult(
-        holds=held_row.size if held_row else 0 if warren_at_fault else None,
+    fails_at = failed_row.size if failed_row and failures[0].of == WARREN else None
+    holds_nothing = fails_at is not None and fails_at <= (search.min_size or 1)
+    result |= CapacityResult(
+        holds=held_row.size if held_row else 0 if holds_nothing else None,
         rate=held_row.rate if held_row else None,
-        fails_at=failed_row.size if failed_row and warren_at_fault else None,
+        fails_at=fails_at,
         gave_out=root_failure.of if root_failure else None,
         cause=root_failure.cause if root_failure else None,
         evidence=[failure.evidence for failure in failures],
         summary=_summary(search.dimension, held_row, failed_row),
     )
+    if missed := inconclusive_sizes(result.sizes):
+        result.summary += f"; {all_of(list(map(str, missed)))} missed after that overload, which is inconclusive"
+    result.bracket = _bracket(result, "1", lambda row: row.size)
     result.nodes, result.services, result.containers = (_capacity(name, result) for name in TARGETS)
     return result | _growth_and_prediction(search)
 
@@ -135,31 +196,36 @@ def searched_target(dimension: str, *, has_global: bool) -> str | None:
     """
     if dimension == "services" and has_global:
         return "containers"
-    return next((name for name, (target_dimension, _setting) in TARGETS.items() if target_dimension == dimension), None)
-
-
-def _count(row: SizeRow, target: str) -> int:
-    return {"nodes": row.nodes, "services": row.services, "containers": row.containers}[target]
+    return next((name for name, target in TARGETS.items() if target.dimension == dimension), None)
 
 
 def _capacity(name: str, search: CapacityResult) -> Figure:
     """Return the cluster's capacity in nodes, services or containers, as a measurement that objectives can check."""
-    dimension, setting = TARGETS[name]
+    dimension, setting, count_of = TARGETS[name]
+    if name == searched_target(search.dimension, has_global=any(row.per_node for row in search.sizes)):
+        return _bracket(search, name, count_of)
+    held_row, _failed_row = bracketing_rows(search.sizes)
+    capacity = Figure(value=count_of(held_row) if held_row else search.holds, unit=name)
+    if search.dimension == dimension:
+        return capacity | Figure(unjudged="global services are judged by their containers")
+    if held_row and held_row.per_node and name == "containers":
+        setting = TARGETS["services"].setting  # a global service has no replicas to raise
+    return capacity | Figure(capped=setting) if held_row else Figure(value=None, unit=name)
+
+
+def _bracket(search: CapacityResult, unit: str, count_of: Callable[[SizeRow], int]) -> Figure:
+    """Return the bounds of the capacity, with the lower one as its value. None, if no size says anything of Warren."""
     held_row, failed_row = bracketing_rows(search.sizes)
-    value = _count(held_row, name) if held_row else search.holds
-    capacity = Figure(value=value, unit=name)
-    if name != searched_target(search.dimension, has_global=any(row.per_node for row in search.sizes)):
-        if search.dimension == dimension:
-            return capacity | Figure(unjudged="global services are judged by their containers")
-        if held_row and held_row.per_node and name == "containers":
-            setting = TARGETS["services"][1]  # a global service has no replicas to raise
-        return capacity | Figure(capped=setting) if held_row else Figure(value=None, unit=name)
+    has_bounds = held_row or search.fails_at or inconclusive_sizes(search.sizes)
+    low = count_of(held_row) if held_row else 0 if has_bounds else None
+    bracket = Figure(value=low, unit=unit, low=low, high=None)
     if failed_row and search.fails_at:
-        return capacity | Figure(low=value, high=_count(failed_row, name) - 1, coverage=f"limited by {search.cause}")
-    capacity |= Figure(low=value, high=None, at_least=True)
+        high = 0 if search.holds == 0 else count_of(failed_row) - 1
+        return bracket | Figure(high=high, coverage=f"limited by {search.cause}")
+    bracket.at_least = True
     if search.holds == search.max_size:
-        capacity.coverage = f"the most that {search.capped_by or 'warren_load_capacity_max'} allows"
-    return capacity
+        bracket.coverage = f"the most that {search.capped_by or 'warren_load_capacity_max'} allows"
+    return bracket
 
 
 def fit_growth_curves(rows: Sequence[SizeRow]) -> dict[str, GrowthCurve]:
@@ -170,8 +236,8 @@ def fit_growth_curves(rows: Sequence[SizeRow]) -> dict[str, GrowthCurve]:
     first_failure = next((index for index, row in enumerate(rows) if row.failures), len(rows))
     curves = {}
     for name, figure_of in FITTED.items():
-        # Memory stays high for a while after an overload, so ignore memory readings after the first failure.
-        usable = rows[:first_failure] if name == "memory" else rows
+        # Memory stays high for a while after an overload, so ignore later readings on the same cluster.
+        usable = [row for index, row in enumerate(rows) if name != "memory" or index < first_failure or row.new_cluster]
         points = [(row.size, figure_of(row) or 0.0) for row in usable if not (row.failures or row.recovery)]
         points = [(size, value) for size, value in points if value > 0]
         if len({size for size, _value in points}) >= MIN_SIZES:

@@ -53,6 +53,7 @@ class Options:
     hollow_workers: str | None = None
     hollow_command: list[str] = dataclasses.field(default_factory=list)
     processes: list[dict[str, t.Any]] = dataclasses.field(default_factory=list)
+    _stop_at_failure: bool = False
 
     def __post_init__(self) -> None:
         check_run_id(self.run_id)
@@ -79,6 +80,10 @@ class Options:
             return load_rows(self.objectives)
         except ObjectiveError as error:
             raise ValueError(f"objectives: {error}") from error
+
+    @property
+    def stop_at_failure(self) -> bool:
+        return self._stop_at_failure
 
     @property
     def largest_size(self) -> int:

@@ -18,28 +18,24 @@ from ...records.measurements.capacity import CapacityResult, NextStep, SignRow, 
 from ...records.record import NULL
 from ...records.run_names import owning_run, run_id_of_claim
 from ...stats.growth import MIN_SIZES
-from ...text.units import clock, truncate_list
+from ...text.units import truncate_list
 from ..polling.observing import Observer, foreign_service_names, ready_workers
 from ..polling.retries import Retries
 from ..workload import GLOBAL, workload
 from .answer import (
-    WARREN,
     add_conclusions,
     bracketing_rows,
+    following_size,
+    mark_overloads,
+    out_of_budget,
     rank_failures,
     searched_target,
+    why_hopeless,
 )
 from .fleets import WorkerProcesses
 from .options import Options
 from .room import next_step
-from .search import (
-    DOUBLE,
-    GROWTH,
-    format_load_size,
-    format_spread,
-    next_size,
-    sizes_after_doubling,
-)
+from .search import DOUBLE, GROWTH, format_load_size, format_spread, sizes_after_doubling
 from .sized_load import LeftoversError, LoadSize, SizedLoad
 from .trial import TrialRunner
 from .vitals import ResourceMonitor
@@ -91,13 +87,11 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Capacit
             await load.resize_fleets(0)
     if reporter.stopped():
         reporter.end_early()
-    record = CapacityResult(
+    record = search.so_far() | CapacityResult(
         dimension=options.dimension,
         budget=options.budget,
         predict=options.predict,
         seconds=options.seconds,
-        max_size=search.max_size,
-        sizes=search.rows,
         ended=early_end_reason,
         memory_limit=trials.memory_limit,
         capped_by=options.capped_by,
@@ -117,38 +111,34 @@ class _Search:
         self._trials = trials
         self._reporter = reporter
         self._min_size = max(1, load.nodes) if options.dimension == "nodes" else 1
-        self.max_size = max(self._min_size, options.largest_size)
+        self._max_size = max(self._min_size, options.largest_size)
         self._deadline = time.monotonic() + options.budget
+
+    def so_far(self) -> CapacityResult:
+        return CapacityResult(
+            min_size=self._min_size, max_size=self._max_size, required_sizes=self._objective_sizes(), sizes=self.rows
+        )
 
     async def run(self) -> str:
         """Test load sizes until the search is done. Return the reason if it ended early, else an empty string."""
         options = self._options
         size: int | None = max(self._min_size, options.first_size)
-        out_of_budget = f"the time budget of {clock(options.budget)} ran out"
         while size is not None:
             held_row, _failed = bracketing_rows(self.rows)
             if held_row and self.rows[-1].failures:
                 if (row := await self._try_size(held_row.size, recovery=True)) is None:
-                    return self._reporter.stopped() or out_of_budget
+                    return self._reporter.stopped() or out_of_budget(options.budget)
                 if row.failures:
                     size_text = format_load_size(held_row.size, options.dimension)
                     evidence = rank_failures(row)[0].evidence
                     return f"after the failure it went back to {size_text}, which no longer held. This time, {evidence}"
             if (row := await self._try_size(size, recovery=False)) is None:
-                return self._reporter.stopped() or out_of_budget
-            if any(failure.cause == "crash" for failure in row.failures):
-                return rank_failures(row)[0].evidence
-            held_row, failed_row = bracketing_rows(self.rows)
-            if not held_row and len(self.rows) > 1 and rank_failures(row)[0].of != WARREN:
-                return "halving the load did not help"
-            size = next_size(
-                held_row.size if held_row else 0,
-                failed_row.size if failed_row else None,
-                self._min_size,
-                self.max_size,
-                self._objective_sizes(),
-                factor=row.next_step.factor or GROWTH,
-            )
+                return self._reporter.stopped() or out_of_budget(options.budget)
+            if reason := why_hopeless(self.rows):
+                return reason
+            if row.failures and options.stop_at_failure:
+                break
+            size = following_size(self.so_far())
         return ""
 
     async def _try_size(self, size: int, *, recovery: bool) -> SizeRow | None:
@@ -190,10 +180,10 @@ class _Search:
         """Return how far the search may grow from ``size``, which it has just tried."""
         if any(row.failures for row in self.rows):
             return NextStep(factor=None, limited_by="failure")
-        if size >= self.max_size:
+        if size >= self._max_size:
             return NextStep(factor=None, limited_by="max-size")
         step = next_step(self._trials.signs)
-        if step.factor == DOUBLE and len(self.rows) + sizes_after_doubling(size, self.max_size) < MIN_SIZES:
+        if step.factor == DOUBLE and len(self.rows) + sizes_after_doubling(size, self._max_size) < MIN_SIZES:
             return NextStep(factor=GROWTH, limited_by="growth-curves")
         return step
 
@@ -213,7 +203,7 @@ class _Search:
         }
 
     def _label(self, size: int, recovery: bool, counts: dict[str, int]) -> str:
-        held_row, failed_row = bracketing_rows(self.rows)
+        held_row, failed_row = bracketing_rows(mark_overloads(self.rows))
         bounds = [f"{word} {row.size}" for word, row in (("holds", held_row), ("fails at", failed_row)) if row]
         text = f"{'back at ' if recovery else ''}{format_load_size(size, self._options.dimension)}"
         text += format_spread(self._options.dimension, counts["nodes"], counts["per_node"], counts["containers"])
@@ -237,7 +227,7 @@ class _Search:
 
     def _smallest_size_with(self, count: float, target: str) -> int:
         """Return the smallest size that has ``count`` nodes, services or containers, or else one beyond the largest."""
-        low, high = 1, self.max_size + 1
+        low, high = 1, self._max_size + 1
         while low < high:
             middle = (low + high) // 2
             low, high = (low, middle) if self._counts(self._shape(middle))[target] >= count else (middle + 1, high)

@@ -74,6 +74,8 @@ class SizeRow(Trial):
     services: t.Annotated[int, Unit("services")]
     containers: t.Annotated[int, Unit("containers")]
     recovery: t.Annotated[bool, Doc("Whether it repeats a size that held, after a failure.")]
+    new_cluster: t.Annotated[bool, Doc("Whether the search started a cluster for this size alone.")] = ABSENT
+    after_overload: t.Annotated[bool, Doc("Whether its cluster had failed at a larger size.")] = ABSENT
     per_node: ContainerCount = ABSENT
     rate: PerSecond = ABSENT
     commit_rate: PerSecond = ABSENT
@@ -111,7 +113,10 @@ class CapacityResult(Record):
     replies: Replies = ABSENT
     holds: Count = ABSENT
     fails_at: Count = ABSENT
+    bracket: t.Annotated[Figure, Unit("1"), Doc("The capacity is at least low, and at most high.")] = ABSENT
+    min_size: Count = ABSENT
     max_size: Count = ABSENT
+    required_sizes: t.Annotated[Sequence[int], Doc("The sizes at the limits of the objectives.")] = ABSENT
     predict: Count = ABSENT
     budget: Seconds = ABSENT
     seconds: Seconds = ABSENT

@@ -26,6 +26,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.phases import capacity
 from ansible_collections.warren.load.plugins.plugin_utils.plan.scenario_files import ScenarioError
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts import charts
 from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
+from ansible_collections.warren.load.tests.support import stored_runs
 from ansible_collections.warren.load.tests.support.clocks import converted_rows
 from ansible_collections.warren.load.tests.support.runs import Tasks, make_run
 from ansible_collections.warren.load.tests.support.searches import objectives
@@ -64,7 +65,7 @@ def verdicts(found):
 
 
 def test_the_bracket_has_the_root_cause_of_the_smallest_failure():
-    found = answer(size(400), size(570, SLOW), size(400, recovery=True), size(480, SLOW, HEARTBEAT), size(440))
+    found = answer(size(400), size(570, SLOW), size(480, SLOW, HEARTBEAT, new_cluster=True), size(440))
     assert found["summary"] == "holds 440 services, fails at 480: the heartbeat of worker-1 was late"
     assert (found["holds"], found["fails_at"], found["cause"], found["gave_out"]) == (440, 480, "heartbeats", "warren")
 
@@ -170,6 +171,40 @@ def test_added_hollow_workers_get_the_flags_of_the_others(tmp_path):
     assert flags in " ".join(tasks.host.called("capacity")[0]["hollow_command"])
 
 
+MEMORY = {"cause": "memory", "of": "warren", "evidence": "Manager memory was 1382 MB"}
+
+
+@pytest.mark.parametrize("dimension", ["services", "replicas", "nodes", "rate"])
+@pytest.mark.parametrize("overload", [MEMORY, GENERATOR])
+def test_a_miss_after_an_overload_is_inconclusive(dimension, overload):
+    found = answer(size(6000, overload, nodes=6000), size(40, MEMORY), dimension=dimension)
+    rows, green = verdicts(found)
+    assert (set(rows.values()), rows["found"], green) == ({"inconclusive", "not judged"}, "inconclusive", False)
+    assert (found.holds, found.fails_at) == (None, 6000 if overload is MEMORY else None)
+    assert "40 missed after that overload, which is inconclusive" in found.summary
+    assert capacity.outcome_text(found.sizes[1]) == "inconclusive: memory"
+    assert "new cluster, with -e warren_load_capacity_start=40." in capacity.undecided_advice(tree({"capacity": found}))
+
+
+def test_a_size_that_holds_after_an_overload_counts():
+    found = answer(size(400), size(800, SLOW), size(400, recovery=True), size(570, SLOW), size(510))
+    assert (found.holds, found.fails_at, verdicts(found)[1]) == (510, 800, True)
+
+
+def test_one_failed_size_says_nothing_about_smaller_ones():
+    found = answer(size(1000, MEMORY))
+    assert found.holds is None
+    assert (verdicts(found)[0]["found"], verdicts(found)[0]["services"]) == ("inconclusive", "inconclusive")
+
+
+def test_a_failure_below_the_required_size_fails_without_a_size_that_held():
+    judged = judge(
+        {"capacity": answer(size(50, MEMORY))}, {}, load_rows(objectives()), scale="small", scenario="capacity"
+    )
+    assert judged["verdict"] == "fail"
+    assert "The cluster held at most 49 services, but should hold 500 services" in judged["summary"]
+
+
 def test_a_failed_recovery_does_not_move_the_bracket():
     found = answer(size(400), size(570, SLOW), size(400, HEARTBEAT, recovery=True))
     assert (found["holds"], found["fails_at"], found["cause"]) == (400, 570, "calls")
@@ -208,8 +243,7 @@ def test_a_busy_host_excuses_a_create_that_timed_out_but_none_that_was_refused(e
 @pytest.mark.parametrize(("error", "outcome"), [(TIMEOUT, "fails: a shared CPU"), ("full", "fails: creates")])
 def test_failed_creates_of_an_earlier_release_keep_their_outcome(tmp_path, error, outcome):
     row = size(440, {"cause": "creates", "of": "warren", "evidence": f"1 of 4 creates failed: {error}"}, cpu_wait=100.0)
-    judgement = {"verdict": "pass", "green": True, "counts": {}, "summary": "", "objectives": []}
-    stored = {"schema": 1, "run": {"id": "run"}, "environment": {}, "findings": [], "judgement": judgement}
+    stored = stored_runs.run(1)
     (tmp_path / "results.json").write_text(json.dumps(stored | {"measurements": {"capacity": {"sizes": [row]}}}))
     assert capacity.outcome_text(load(tmp_path / "results.json")["measurements"]["capacity"]["sizes"][0]) == outcome
 

@@ -1,0 +1,90 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Let a capacity search go down on new clusters, because an overload can leave Warren slower and larger.
+
+The search ends its step at the first size that fails. Once the run has removed its cluster, each further size is tried
+by a run of its own, which starts, watches and checks its cluster as any run does. Its row is added to the search.
+"""
+
+from __future__ import annotations
+
+import time
+
+from ....module_utils.generator.capacity.answer import following_size, out_of_budget, why_hopeless
+from ....module_utils.generator.capacity.search import format_load_size
+from ....module_utils.generator.checks.reply_checks import merge_summaries
+from ....module_utils.judge import causes
+from ....module_utils.records.measurements.capacity import CapacityResult
+from ...ansible_glue.command_line import FROM_PARENT
+from ...display.wording import display_path
+from ...phases.capacity import Capacity, outcome_text
+from ...results import loader
+from ...results.model import Results
+from ...results.results_error import ResultsError
+from ...results.run_folders import run_folder, runs_in
+from ..run import Run
+from ..stage_host import StageError, StageHost, require_success
+from .collected_measurements import CollectedMeasurements
+from .verdict import judge_again
+
+FOLDER = "new-clusters"  # in the run's folder, with a results folder for each size
+PHASE = "new-cluster"
+
+
+def continue_search(run: Run, host: StageHost) -> bool:
+    """Try the sizes that the run's capacity search still needs. Return whether that changed the step's record."""
+    key = next((step["key"] for step in run.schedule.steps if step["phase"] == Capacity.name), None)
+    is_one_size = "warren_load_capacity_max" in run.variables.get(FROM_PARENT, ())
+    if key is None or is_one_size or run.errors or not run.owns_cluster:
+        return False
+    # The samplers may have found a miss that the step could not see.
+    search = CollectedMeasurements(run).recorded.measure()["measurements"].capacity
+    if search.ended or not search.sizes or following_size(search) is None:
+        return False
+    began = time.monotonic() - (search.duration or 0.0)
+    try:
+        while not search.ended and (size := following_size(search)):
+            _try_size(run, host, search, size, run.settings["capacity_budget"] - (time.monotonic() - began))
+    except (StageError, ResultsError) as error:
+        run.fail(PHASE, str(error))
+        search.ended = "the run on a new cluster failed"
+    search.duration = time.monotonic() - began
+    run.state.records[key] |= {"measurements": search}
+    return True
+
+
+def _try_size(run: Run, host: StageHost, search: CapacityResult, size: int, seconds_left: float) -> None:
+    """Add the row of ``size`` to the search, or else why the search ends. Raises StageError and ResultsError."""
+    if seconds_left < 2 * run.settings["latency_seconds"]:
+        search.ended = out_of_budget(run.settings["capacity_budget"])
+        return
+    home = run_folder(run.settings["results_dir"], run.id) / FOLDER / str(size)
+    log, name = home / "playbook.log", f"{format_load_size(size, search.dimension)} on a new cluster"
+    host.say(f"{Capacity.name:<10} {name}: starting")
+    changes = {"capacity_start": size, "capacity_max": size, "capacity_budget": seconds_left, "results_dir": str(home)}
+    require_success(host.call("_run_again", {"settings": changes, "log": str(log)}))
+    if not (run_ids := runs_in(home)):
+        raise StageError(f"The run with {name} left no results: see {display_path(log)}.")
+    results = loader.load(home / run_ids[-1] / "results.json")
+    tried = results["measurements"].capacity
+    row = next((row for row in tried.sizes if row.size == size), None)
+    if row:
+        row.new_cluster = True
+        search.sizes = [*search.sizes, row]
+        if tried.replies:
+            search.replies = merge_summaries(search.replies or None, tried.replies)
+        search.ended = why_hopeless(search.sizes)
+        host.say(f"{Capacity.name:<10} {name}: {outcome_text(row)}")
+    else:
+        search.ended = f"{name} could not be measured: {tried.ended or 'the workers cannot hold it'}"
+    if trouble := _other_trouble(results, has_held=bool(row and not row.failures)):
+        raise StageError(f"With {name}: {trouble}. See {display_path(home / run_ids[-1])}.")
+
+
+def _other_trouble(results: Results, *, has_held: bool) -> str:
+    """Return why the run of one size is red, apart from the objectives on capacity, which are those of the search."""
+    on_capacity = [row["id"] for row in results["judgement"]["objectives"] if causes.family(row) == "capacity"]
+    judgement = judge_again(results, on_capacity, ())
+    lacks_only_calls = judgement["verdict"] == "not judged" and not has_held  # a size can fail before any is timed
+    return "" if judgement["green"] or lacks_only_calls else judgement["reason"]
