@@ -27,7 +27,6 @@ from ...module_utils.generator.checks.worker_memory import holder
 from ...module_utils.generator.workload import GLOBAL, workload
 from ...module_utils.node.sampler import counters
 from ...module_utils.records.figures import Figure
-from ...module_utils.records.measurement import read
 from ...module_utils.records.measurements.capacity import CapacityResult, Growth, SizeFailure, SizeRow
 from ...module_utils.records.measurements.resources import Resources
 from ...module_utils.records.measurements.tree import Measurements
@@ -89,7 +88,7 @@ def _section(document: Results) -> Iterator[Entry]:
 
 def _cells(row: SizeRow) -> tuple[str, ...]:
     figures = (row.latency_p50, row.latency_p99, row.scheduler_time, row.memory, row.cpu)
-    return (str(row.size), *(f"{read(figure) or '–'}" for figure in figures), outcome_text(row))
+    return (str(row.size), *map(_text, figures), outcome_text(row))
 
 
 def held_text(measurements: Measurements) -> str:
@@ -108,10 +107,10 @@ def undecided_advice(measurements: Measurements) -> str:
     if search.holds == search.max_size:
         if search.capped_by not in ("", "warren_load_capacity_max"):
             return "Run again with -e warren_load_worker_kind=hollow, whose containers need no memory."
-        return f"Run again with a higher warren_load_capacity_max (now {read(search.max_size):g})."
+        return f"Run again with a higher warren_load_capacity_max (now {search.max_size})."
     if any(row.recovery and row.failures for row in search.sizes):
         return f"Run again with a warren_load_capacity_start between {search.holds} and {search.fails_at}."
-    return f"Run again with a higher warren_load_capacity_budget (now {read(search.budget):g})."
+    return f"Run again with a higher warren_load_capacity_budget (now {search.budget:g})."
 
 
 class Capacity(Phase[CapacityResult]):
@@ -374,13 +373,13 @@ def outcome_text(row: SizeRow) -> str:
 
 def exponent_text(exponent: Figure) -> str:
     """Format a growth exponent with its interval: ``size^1.9 (1.7 to 2.1)``."""
-    return f"size^{read(exponent)} ({read(exponent.low)} to {read(exponent.high)})"
+    return f"size^{_text(exponent.value)} ({_interval_text(exponent)})"
 
 
 def _commits_text(search: CapacityResult) -> str:
     """Format the Raft commits at the two sizes that bracket the capacity. Heartbeats and placements wait for them."""
     return "; ".join(
-        f"{read(row.commit_rate)}/s, {read(row.commit_time)} ms each, at "
+        f"{number(row.commit_rate)}/s, {_text(row.commit_time)} ms each, at "
         + format_load_size(row.size, search.dimension)
         for row in bracketing_rows(search.sizes)
         if row and row.commit_rate
@@ -397,4 +396,12 @@ def _growth_text(growth: Mapping[str, Growth]) -> str:
 def _estimate_texts(estimates: Mapping[str, Figure]) -> Iterator[str]:
     for name, figure in estimates.items():
         if figure.value is not None:
-            yield f"{NAMES[name]} {quantity(figure.value, figure.unit)} ({read(figure.low)} to {read(figure.high)})"
+            yield f"{NAMES[name]} {quantity(figure.value, figure.unit)} ({_interval_text(figure)})"
+
+
+def _interval_text(figure: Figure) -> str:
+    return f"{_text(figure.low)} to {_text(figure.high)}"
+
+
+def _text(value: float | None) -> str:
+    return "–" if value is None else number(value)

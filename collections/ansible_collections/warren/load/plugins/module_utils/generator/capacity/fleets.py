@@ -18,7 +18,6 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from ...api.call_times import bucket_to_ms
-from ...records.measurement import require
 from ...records.measurements.resources import HollowStats
 from ...records.record import ABSENT
 from ...records.run_names import node_prefix
@@ -45,7 +44,14 @@ class FleetStats(HollowStats):
     rpcs: Mapping[str, CallCounts] = ABSENT
 
 
-Snapshot = dict[str, FleetStats]  # by the path of the file
+class _Reading(FleetStats):
+    """The statistics as a running process writes them."""
+
+    time: float = dataclasses.field()
+    cpu_seconds: float = dataclasses.field()
+
+
+Snapshot = dict[str, _Reading]  # by the path of the file
 
 
 class WorkerCalls(t.NamedTuple):
@@ -133,7 +139,7 @@ class WorkerProcesses:
         snapshot = {}
         for path in filter(None, (self._stats_file, *(fleet.stats_file for fleet in self._added_fleets))):
             try:
-                snapshot[str(path)] = load(FleetStats, json.loads(path.read_text(encoding="utf-8")))
+                snapshot[str(path)] = load(_Reading, json.loads(path.read_text(encoding="utf-8")))
             except (OSError, ValueError):
                 continue  # the process has not written its statistics yet
         return snapshot
@@ -148,13 +154,13 @@ class WorkerProcesses:
         if self._any_starting:
             return f"a process that runs hollow workers has not started (see {self._folder / 'hollow-workers.log'})"
         for path, stats in after.items():
-            if (silence := time.time() - require(stats.time)) > STALE_AFTER:
+            if (silence := time.time() - stats.time) > STALE_AFTER:
                 return f"a process that runs hollow workers has been silent for {silence:.0f} s"
             if (seconds := _seconds_between(before.get(path), stats)) <= 0:
                 continue
             calls = _increase(before, {path: stats}, _all_calls)
             late_calls, sent_calls = calls["late"], calls["sent"]
-            cpu = 100 * (require(stats.cpu_seconds) - require(before[path].cpu_seconds)) / seconds
+            cpu = 100 * (stats.cpu_seconds - before[path].cpu_seconds) / seconds
             if cpu >= BUSY_CPU_PERCENT or late_calls >= max(FEWEST_LATE, MAX_LATE_FRACTION * sent_calls):
                 workers = pluralize(stats.nodes or 0, "hollow worker")
                 return (
@@ -173,8 +179,8 @@ def _all_calls(stats: FleetStats) -> Counter[str]:
     return Counter(stats.heartbeats) + Counter(stats.polls)
 
 
-def _seconds_between(before: FleetStats | None, after: FleetStats) -> float:
-    return require(after.time) - require(before.time) if before else 0.0
+def _seconds_between(before: _Reading | None, after: _Reading) -> float:
+    return after.time - before.time if before else 0.0
 
 
 def _increase(before: Snapshot, after: Snapshot, counts_of: Callable[[FleetStats], Mapping[str, int]]) -> Counter[str]:

@@ -12,12 +12,11 @@ import typing as t
 from ...api.errors import WarrenError, is_transient, other_than_timeouts
 from ...api.timers import HEARTBEAT, NODE_DOWN_WITHIN, SCHEDULER_TICK
 from ...judge.judging import judge
-from ...judge.limits import limit_text
+from ...judge.limits import deciding_limit_text
 from ...judge.model import Judgement
 from ...node.inspection.host import usable_cpus
 from ...records.audit import StepAudit
 from ...records.events import Excused
-from ...records.measurement import require
 from ...records.measurements.calls import LatencyResult
 from ...records.measurements.capacity import SizeFailure, Trial
 from ...records.measurements.checks import Replies
@@ -221,14 +220,14 @@ class TrialRunner:
             probes=default_count(seconds, options.clock_factor),
             probe_image=options.image,
         )
-        before = self._fleets.snapshot()
+        before, began = self._fleets.snapshot(), time.time()
         part = reporter.part(step)
         async with self._vitals.sampling(), watch_records(self._cluster, options.run_id, part):
             timings = await latency.run(self._cluster, latency_options, part)
         self.replies = merge_summaries(self.replies, timings.replies)
         census, after = await self._poll(shape), self._fleets.snapshot()
         worker_failures = self._worker_failures(census, before, after, " after the timed calls")
-        row = self._row(require(timings.started), require(timings.ended), worker_failures)
+        row = self._row(timings.started or began, timings.ended or time.time(), worker_failures)
         row.latency_p50, row.latency_p99 = timings.response_time.p50.value, timings.response_time.p99.value
         row.scheduler_time = timings.probes.scheduling_latency.p99.value
         any_failed = failed_calls(after) > self._failed_before_size
@@ -305,11 +304,8 @@ def _objective_failure(
     cause: str, judgement: Judgement, generator: ResourceUsage | None, errors: Mapping[str, int]
 ) -> SizeFailure:
     """Build the SizeFailure for a failed objective, blaming the load generator if it may have caused the failure."""
-    value = ("at least " if judgement["at_least"] else "") + quantity(require(judgement["value"]), judgement["unit"])
-    limit = limit_text(
-        require(judgement["limit"]), judgement["unit"], judgement["direction"], inclusive=judgement["inclusive"]
-    )
-    text = f"{judgement['label']} was {value} (limit {limit})"
+    value = ("at least " if judgement["at_least"] else "") + quantity(judgement["value"] or 0.0, judgement["unit"])
+    text = f"{judgement['label']} was {value} (limit {deciding_limit_text(judgement)})"
     saturated = generator is not None and generator.cpu + generator.cpu_wait >= BUSY
     if judgement["verdict"] != "invalid" and not (cause == "calls" and saturated):
         return _failure(

@@ -14,7 +14,6 @@ from collections import Counter
 
 from ...api.timers import SCHEDULER_TICK
 from ...records.figures import Figure
-from ...records.measurement import require
 from ...records.measurements.calls import LatencyResult, ProbeServices
 from ...records.record import ABSENT
 from ...stats.periods import timer_period
@@ -122,10 +121,10 @@ def add_scheduler_ticks(calls: LatencyResult) -> LatencyResult:
     ``calls`` holds the latency measurements, and is modified in place and returned. It is unchanged if the
     scheduler's period is unknown.
     """
-    period = calls.probes.scheduler_period.value
-    if period and (window := calls.window):
+    period, window = calls.probes.scheduler_period.value, calls.window
+    if period and window.seconds is not None:
         old_coverage = window.sees
-        window.sees += f", {pluralize(round(require(window.seconds) / period), 'scheduler tick')} of {period:.2g} s"
+        window.sees += f", {pluralize(round(window.seconds / period), 'scheduler tick')} of {period:.2g} s"
         for times in (calls.response_time, *(part.response_time for part in calls.methods)):
             if times.p99.coverage == old_coverage:
                 times.p99.coverage = window.sees

@@ -113,8 +113,7 @@ def polling(evidence: Evidence) -> Iterator[Finding]:
 @about(role=NOTICE)
 def not_as_planned(evidence: Evidence) -> Iterator[Finding]:
     for row in fault_proof.failures(evidence.measurements):
-        failure = str(row["failure"])
-        yield Finding("fault-not-as-planned", "problem", failure[0].upper() + failure[1:], advice=str(row["remedy"]))
+        yield Finding("fault-not-as-planned", "problem", row.failure[0].upper() + row.failure[1:], advice=row.remedy)
 
 
 def sampler_overhead(evidence: Evidence) -> Iterator[Finding]:

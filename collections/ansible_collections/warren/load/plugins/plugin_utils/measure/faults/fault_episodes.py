@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from ....module_utils.records.measurement import require
 from ....module_utils.records.measurements.calls import AroundFault, LatencyResult
 from ....module_utils.records.measurements.faults import (
     Fault,
@@ -36,7 +35,6 @@ def measure(
     `faults` lists all of them, and `failover` and `loss` are those of the last fault that has them. A fault step that
     is reported separately also has its own under `steps`.
     """
-
     rows: list[Fault] = []
     combined = Measurements()
     separate_steps: dict[str, dict[str, object]] = {}
@@ -44,10 +42,8 @@ def measure(
     for fault, probe, recovery in zip(
         *([step for step in steps if step["phase"] == name] for name in PHASES), strict=False
     ):
-        injection, polls = (
-            load(FaultStepResult, _measured(records, fault)),
-            load(ProbeResult, _measured(records, probe)),
-        )
+        injection = load(FaultStepResult, _measured(records, fault))
+        polls = load(ProbeResult, _measured(records, probe))
         recovered = load(RecoveryResult, _measured(records, recovery))
         metrics = fault_figures.fault_metrics(
             injection.rows, polls, hosts, generator, recovered, injection.role or role
@@ -91,7 +87,7 @@ def _latency_around(start: float, latency_steps: Sequence[LatencyResult], polls:
     """Return the calls around the fault that began at ``start``, from the first of the steps that has calls in it."""
     windows = [(window, step.method or POLLED) for step in latency_steps for window in step.around_faults]
     windows += [(window, POLLED) for window in polls.around_faults]
-    starts = (require(window.began) for window, _method in windows)
+    starts = (window.began for window, _method in windows if window.began is not None)
     began = max((moment for moment in starts if moment <= start + 1), default=None)
     for window, method in windows:
         if window.began == began and window.during.calls:
@@ -99,9 +95,8 @@ def _latency_around(start: float, latency_steps: Sequence[LatencyResult], polls:
     return None
 
 
-def each(measurements: Measurements) -> Iterator[Measurements]:
+def each(shared: Measurements) -> Iterator[Measurements]:
     """Yield the run's measurements once for each fault step, with that step's in place of the last one's."""
-    shared = Measurements() | measurements
     fault_steps = [load(FaultStepResult, step) for step in shared.steps.values() if "recovery_step" in step]
     for step in fault_steps:
         episode = shared | Measurements(

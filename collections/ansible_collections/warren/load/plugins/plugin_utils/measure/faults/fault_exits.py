@@ -25,7 +25,6 @@ def stays_down(fault: Fault | HostFault) -> bool:
 
 def own_exits(process: ProcessRow, measurements: Measurements) -> Exits:
     """Return the exits in a sampler's row that no fault explains. A restart excuses only the process that it killed."""
-    process, measurements = ProcessRow() | process, Measurements() | measurements
     faults = [fault for fault in measurements.faults.faults if fault.target == process.name]
     if any(map(_was_left_dead, faults)):
         return Exits(0, False)

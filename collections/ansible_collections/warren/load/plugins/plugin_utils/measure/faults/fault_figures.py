@@ -15,7 +15,6 @@ import typing as t
 from ....module_utils.api.timers import NODE_DOWN_WITHIN
 from ....module_utils.node.faults.fault_kinds import FATAL, UNRESPONSIVE_KINDS
 from ....module_utils.records.figures import Figure
-from ....module_utils.records.measurement import require
 from ....module_utils.records.measurements.faults import (
     Failover,
     Fault,
@@ -79,11 +78,12 @@ def failover(fault: Fault, probe: ProbeResult, role: str = "") -> Failover:
         ((view.time, view.manager, view.leader) for view in probe.views), old_leader, fault_start
     )
     new_terms = [term for term in probe.terms if term.leader != old_leader and term.end >= fault_start]
-    poll_resolution = (probe.resolution.value or 0.0) / 1e3
+    poll_resolution = _poll_resolution(probe)
     caused_outages, later_outages = _split_outages(fault, probe.writes.outages, poll_resolution)
     longest = max(caused_outages, key=lambda outage: outage.seconds, default=None)
     resolution = poll_resolution if longest is None else longest.within or poll_resolution
     other_managers = [manager for manager in probe.managers if manager.name != old_leader]
+    read_outages = [manager.longest_outage.value for manager in other_managers]
     first_write = min((max(term.start, fault_start) - fault_start for term in new_terms), default=None)
     election = None if new_leader is None else new_leader[0] - fault_start
     outage_seconds = longest.seconds if longest else 0.0
@@ -111,7 +111,7 @@ def failover(fault: Fault, probe: ProbeResult, role: str = "") -> Failover:
         later_outage=number(max((outage.seconds for outage in later_outages), default=None), "s", len(later_outages)),
         recovered=all(outage.end is not None for outage in probe.writes.outages),
         read_outage=number(
-            max((require(manager.longest_outage) for manager in other_managers), default=None),
+            max((seconds for seconds in read_outages if seconds is not None), default=None),
             "s",
             sum(manager.outage_count or 0 for manager in other_managers),
         ),
@@ -120,6 +120,10 @@ def failover(fault: Fault, probe: ProbeResult, role: str = "") -> Failover:
             for manager in probe.managers
         },
     )
+
+
+def _poll_resolution(probe: ProbeResult) -> float:
+    return (probe.resolution.value or 0.0) / 1e3
 
 
 def _can_take_over(probe: ProbeResult, fault: Fault) -> bool:
@@ -216,7 +220,7 @@ def loss(faults: Sequence[Fault], recovery: RecoveryResult, managers: Sequence[s
     fault_starts = {fault.target: fault.start for fault in faults}
     detection_times = [down_times[name] - start for name, start in fault_starts.items() if name in down_times]
     detection = max(detection_times, default=min((moment - began for moment in down_times.values()), default=None))
-    resolution = require(recovery.resolution)
+    resolution, expected, running = recovery.resolution or 0.0, recovery.expected, recovery.running
     silenced_workers = [
         fault.target
         for fault in faults
@@ -243,7 +247,7 @@ def loss(faults: Sequence[Fault], recovery: RecoveryResult, managers: Sequence[s
         replaced=recovery.replaced,
         replacement=time_until(recovery.last_replaced, recovery.replaced),
         restored=time_until(recovery.restored_at, recovery.touched),
-        missing=int(require(recovery.expected) - require(recovery.running)),
+        missing=None if expected is None or running is None else expected - running,
         placed_on_lost=recovery.placed_on_lost,
         why=recovery.why,
         bystanders=recovery.bystanders,
@@ -263,7 +267,7 @@ def _time_to_return(faults: Sequence[Fault], recovery: RecoveryResult, managers:
             continue
         for node in return_times if list(managers) == [fault.target] else return_times.keys() & {fault.target}:
             returned_at = return_times[node]
-            delays.append(max(0.0, (require(recovery.ended) if returned_at is None else returned_at) - end))
+            delays.append(max(0.0, (returned_at or recovery.ended or end) - end))
             open_delays += delays[-1:] if returned_at is None else []
     if not delays:
         return number(None, "s", 0)
@@ -287,7 +291,7 @@ def _refined_start(fault: Fault, probe: ProbeResult) -> tuple[float, float] | No
     if uncertainty is None and fault.kind in FATAL:
         outages = [outage for outage in outages if outage.end is None]  # a killed manager never answers again
     for outage in outages[:1]:
-        resolution = outage.within or require(probe.resolution) / 1e3
+        resolution = outage.within or _poll_resolution(probe)
         if uncertainty is None:
             return outage.start, round(resolution, 4)
         low, high = fault.start - uncertainty, fault.start + uncertainty

@@ -14,8 +14,9 @@ from collections.abc import Iterator
 from ....module_utils.judge.blame import NOT_UNDONE, UNPROVEN
 from ....module_utils.node.faults.fault_kinds import FATAL
 from ....module_utils.node.faults.kind import MissedFault
-from ....module_utils.records.measurement import require, rows_at, text_at, texts_at, tree_at
-from ...results.model import Measurements
+from ....module_utils.records.audit import BedFailure
+from ....module_utils.records.measurements.faults import Fault
+from ....module_utils.records.measurements.tree import Measurements
 
 TOLERANCE = 1.0  # seconds by which a fault may end early, since the controller and the host time it separately
 _RUN_AGAIN = "Run again."
@@ -29,39 +30,33 @@ _ENDED_EARLY = {
 }
 
 
-def failures(measurements: Measurements) -> Iterator[Measurements]:
-    """Yield ``{kind, failure, remedy}`` for each fault that did not happen as planned, those still in effect first.
-
-    ``kind`` is NOT_UNDONE or UNPROVEN.
-    """
-    faults = [fault for fault in rows_at(measurements, "faults.faults") if "evidence" in fault]
+def failures(measurements: Measurements) -> Iterator[BedFailure]:
+    """Yield a failure for each fault that did not happen as planned, those still in effect first."""
+    faults = [fault for fault in measurements.faults.faults if fault.evidence is not None]
     for fault in filter(_may_be_in_effect, faults):
-        yield {"kind": NOT_UNDONE, "failure": f"{_name(fault)} was not undone", "remedy": text_at(fault, "error")}
+        yield BedFailure(kind=NOT_UNDONE, failure=f"{_name(fault)} was not undone", remedy=fault.error or "")
     for fault in faults:
         if not _may_be_in_effect(fault) and (miss := _why_unproven(fault)):
-            yield {"kind": UNPROVEN, "failure": f"{_name(fault)} {miss.reason}", "remedy": miss.remedy}
+            yield BedFailure(kind=UNPROVEN, failure=f"{_name(fault)} {miss.reason}", remedy=miss.remedy)
 
 
-def _name(fault: Measurements) -> str:
-    return f"the {fault['kind']} of {fault['target']}"
+def _name(fault: Fault) -> str:
+    return f"the {fault.kind} of {fault.target}"
 
 
-def _may_be_in_effect(fault: Measurements) -> bool:
-    return fault["kind"] not in FATAL and fault["end"] is None and "error" in fault
+def _may_be_in_effect(fault: Fault) -> bool:
+    return fault.kind not in FATAL and fault.end is None and fault.error is not None
 
 
-def _why_unproven(fault: Measurements) -> MissedFault | None:
+def _why_unproven(fault: Fault) -> MissedFault | None:
     """Return why a fault did not happen as planned, or None if it did."""
-    early_end = _ENDED_EARLY.get(str(fault["undone_by"]), MissedFault("it was told to end", _RUN_AGAIN))
-    if not tree_at(fault, "evidence"):
-        cause = early_end if fault["undone_by"] else MissedFault("its host did not report back", _RUN_AGAIN)
+    early_end = _ENDED_EARLY.get(fault.undone_by or "", MissedFault("it was told to end", _RUN_AGAIN))
+    held, planned = fault.proof.held, 0.0 if fault.kind in FATAL else fault.planned
+    if held is None or planned is None:
+        cause = early_end if fault.undone_by else MissedFault("its host did not report back", _RUN_AGAIN)
         return MissedFault(f"proves nothing, because {cause.reason}", cause.remedy)
-    planned_seconds = 0.0 if fault["kind"] in FATAL else require(fault, "planned")
-    held_seconds = require(fault, "evidence.held")
-    reported_miss = MissedFault(*miss_texts) if (miss_texts := texts_at(fault, "evidence.miss")) else None
-    if held_seconds < planned_seconds - TOLERANCE:
-        cause = reported_miss or early_end
-        return MissedFault(f"lasted {held_seconds:.0f} of {planned_seconds:g} s, because {cause.reason}", cause.remedy)
-    return (
-        MissedFault(f"proves nothing, because {reported_miss.reason}", reported_miss.remedy) if reported_miss else None
-    )
+    miss = MissedFault(*fault.proof.miss) if fault.proof.miss else None
+    if held < planned - TOLERANCE:
+        cause = miss or early_end
+        return MissedFault(f"lasted {held:.0f} of {planned:g} s, because {cause.reason}", cause.remedy)
+    return MissedFault(f"proves nothing, because {miss.reason}", miss.remedy) if miss else None

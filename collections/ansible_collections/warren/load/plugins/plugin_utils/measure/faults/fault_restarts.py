@@ -9,7 +9,6 @@ import typing as t
 from collections.abc import Iterator, Sequence
 
 from ....module_utils.records.figures import Figure
-from ....module_utils.records.measurement import require
 from ....module_utils.records.measurements.faults import CatchUp, Fault, RecoveryResult, Restarts
 from ....module_utils.records.measurements.start import StartCrashRow
 from ....module_utils.records.measurements.tree import Measurements
@@ -46,7 +45,11 @@ class ManagerRestart(t.NamedTuple):
     @property
     def seconds(self) -> float:
         """The time from the start of the new process until a poll got the whole state."""
-        return max(0.0, require(self.polls.served_at) - require(self.fault.end))
+        return self.since_start(self.polls.served_at)
+
+    def since_start(self, moment: float | None) -> float:
+        """Return the seconds from the start of the new process until a poll, or 0 if there was no such poll."""
+        return 0.0 if moment is None or self.fault.end is None else max(0.0, moment - self.fault.end)
 
 
 def _restarts(faults: Sequence[Fault], recovery: RecoveryResult) -> Iterator[ManagerRestart]:
@@ -77,7 +80,7 @@ def figures(faults: Sequence[Fault], recovery: RecoveryResult) -> Restarts | Non
 def _longest_restart_time(restarts: Sequence[ManagerRestart]) -> Figure:
     slowest = max(restarts, key=lambda restart: restart.seconds)
     uncertainty = slowest.fault.uncertainty or 0.0
-    last_behind = (slowest.polls.behind_at or 0.0) - require(slowest.fault.end)
+    last_behind = slowest.since_start(slowest.polls.behind_at)
     return number(
         slowest.seconds, "s", len(restarts), max(0.0, last_behind - uncertainty), slowest.seconds + uncertainty
     )

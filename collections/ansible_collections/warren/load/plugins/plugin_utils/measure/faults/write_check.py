@@ -11,7 +11,6 @@ from collections.abc import Iterable, Sequence
 
 from ....module_utils.generator.checks.write_audit import SHOWN
 from ....module_utils.records.figures import Figure
-from ....module_utils.records.measurement import value_of
 from ....module_utils.records.measurements.faults import AuditWritesResult, Canaries, WriteCounts
 from ....module_utils.records.record import ABSENT
 
@@ -51,7 +50,7 @@ def combine(load: AuditWritesResult | None, faults: Sequence[AtRisk]) -> AuditWr
         gap = "not all writes were checked"
     elif not all(last_second):
         gap = "no write was acknowledged in the last second before the fault"
-    if gap and (broken := value_of(combined.broken)) is not None:
+    if gap and (broken := _broken(combined)) is not None:
         combined.broken = Figure(value=int(broken), unit="writes", complete=False, coverage=gap)
     return combined
 
@@ -77,9 +76,13 @@ def _defects(parts: Sequence[WriteCounts]) -> WriteCounts:
         undeleted=_sum(part.undeleted for part in parts),
         doubled=_sum(part.doubled for part in parts),
         resurrected=_sum(part.resurrected for part in parts),
-        broken=_sum(value_of(part.broken) for part in parts),
+        broken=_sum(map(_broken, parts)),
         examples={kind: [name for part in parts for name in part.examples.get(kind, ())][:SHOWN] for kind in kinds},
     )
+
+
+def _broken(counts: WriteCounts) -> float | None:
+    return counts.broken.value if isinstance(counts.broken, Figure) else counts.broken
 
 
 def _sum(counts: Iterable[float | None]) -> int:

@@ -167,7 +167,7 @@ def _audit(
         test_bed=bed_failures.reported_failure(records)
         or bed_failures.find_failure(measurements, records, seen.generator, host_failure)
         or bed_failures.unapplied_limits(measurements, worker_hosts)
-        or load(BedFailure, next(fault_proof.failures(measurements), {})),
+        or next(fault_proof.failures(measurements), BedFailure()),
         steps={key: record.audit for key, record in _separate(run).items() if record.audit},
     )
     audit = RunAudit()
