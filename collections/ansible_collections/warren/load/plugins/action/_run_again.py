@@ -18,8 +18,7 @@ from ..plugin_utils.results.run_folders import prepare
 from ..plugin_utils.run import cluster_lookup
 from ..plugin_utils.series.children import Children
 from ..plugin_utils.series.launch import Supervisors
-from ..plugin_utils.settings.declarations import PREFIX
-from ..plugin_utils.settings.follow_up import setting_of
+from ..plugin_utils.settings.declarations import PREFIX, setting_of
 
 PLAYBOOK = "warren.load.load"
 

@@ -18,7 +18,7 @@ import dataclasses
 import math
 import typing as t
 
-from .slopes import quantile
+from .shifts import student_critical_value
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
@@ -80,14 +80,12 @@ class GrowthCurve:
         curves = [_fit_curve(sizes, values, exponent) for exponent in EXPONENTS]
         self._best = min(curves, key=lambda curve: curve.residual)
         freedom = len(sizes) - 3
-        self._relative_margin = quantile(0.975, freedom) * max(MIN_ERROR, math.sqrt(self._best.residual / freedom))
-        self._plausible = [
-            curve for curve in curves if curve.residual <= self._best.residual + self._relative_margin**2
-        ]
+        error = max(MIN_ERROR, math.sqrt(self._best.residual / freedom))
+        self._relative_margin = student_critical_value(0.05, freedom) * error
+        max_residual = self._best.residual + self._relative_margin**2
+        self._plausible = [curve for curve in curves if curve.residual <= max_residual]
         mixtures = (_fit_curve(sizes, values, 1.0, ratio / max(sizes)) for ratio in QUADRATIC_RATIOS)
-        self._mixtures = [
-            curve for curve in mixtures if curve.residual <= self._best.residual + self._relative_margin**2
-        ]
+        self._mixtures = [curve for curve in mixtures if curve.residual <= max_residual]
 
     @property
     def exponent(self) -> tuple[float, float, float]:

@@ -11,20 +11,12 @@ import statistics
 import typing as t
 
 from .correlation import MIN_RELIABLE_SIZE, effective_size, effective_size_beyond
+from .shifts import student_critical_value
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
 MIN_EFFECTIVE_SIZE = 6  # minimum effective sample size for a confidence interval
-
-
-def student_quantile(probability: float, freedom: float) -> float:
-    """Approximate a quantile of Student's t (Cornish-Fisher), within 1 % for 5 or more degrees of freedom."""
-    z = statistics.NormalDist().inv_cdf(probability)
-    first = (z**3 + z) / 4
-    second = (5 * z**5 + 16 * z**3 + 3 * z) / 96
-    third = (3 * z**7 + 19 * z**5 + 17 * z**3 - 15 * z) / 384
-    return z + first / freedom + second / freedom**2 + third / freedom**3
 
 
 def mean_interval(values: Sequence[float]) -> tuple[float, float | None, float | None]:
@@ -43,7 +35,7 @@ def mean_interval(values: Sequence[float]) -> tuple[float, float | None, float |
     effective = min(effective_size(values), median_effective)
     if effective < MIN_EFFECTIVE_SIZE or median_effective < min(MIN_RELIABLE_SIZE, n / 2):
         return mean, None, None
-    stdev, critical_t = statistics.stdev(values, mean), student_quantile(0.975, effective - 1)
+    stdev, critical_t = statistics.stdev(values, mean), student_critical_value(0.05, effective - 1)
     margin = critical_t * stdev / math.sqrt(effective)
     if min(values) < 0 or not stdev:
         return mean, mean - margin, mean + margin

@@ -11,8 +11,8 @@ import statistics
 import typing as t
 
 from ..records.figures import Figure
-from .means import student_quantile
 from .quantiles import quantile
+from .shifts import student_critical_value
 from .summaries import number
 
 if t.TYPE_CHECKING:
@@ -63,7 +63,7 @@ def timer_period(moments: Sequence[float], waits: Sequence[float]) -> Figure:
     period, offset = statistics.linear_regression(ticks, times)
     residuals = math.fsum((time - offset - period * tick) ** 2 for tick, time in zip(ticks, times, strict=True))
     # Events in the same tick share that tick's delay, so only distinct ticks count as independent samples.
-    margin = student_quantile(0.975, distinct_ticks - 2) * math.sqrt(
+    margin = student_critical_value(0.05, distinct_ticks - 2) * math.sqrt(
         residuals / (distinct_ticks - 2) / count / statistics.pvariance(ticks)
     )
     return number(period, "s", count, max(0.0, period - margin), period + margin)

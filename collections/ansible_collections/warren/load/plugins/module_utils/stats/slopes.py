@@ -9,7 +9,6 @@ Python 3.9 and newer.
 
 from __future__ import annotations
 
-import functools
 import math
 import typing as t
 
@@ -38,11 +37,5 @@ def slope(
         return gradient, None, None
     variance = math.fsum((ys[index] - mean_y - gradient * (x - mean_x)) ** 2 for index, x in enumerate(xs)) / freedom
     variance = max(variance, grain**2 / 12)  # at least the variance of the rounding error
-    margin = quantile((1 + confidence) / 2, freedom) * math.sqrt(variance / x_squares)
+    margin = student_critical_value(1 - confidence, freedom) * math.sqrt(variance / x_squares)
     return gradient, gradient - margin, gradient + margin
-
-
-@functools.lru_cache(maxsize=1024)
-def quantile(probability: float, freedom: int) -> float:
-    """Return a quantile of Student's t distribution, for a probability of 0.5 or more."""
-    return student_critical_value(2 * (1 - probability), freedom)

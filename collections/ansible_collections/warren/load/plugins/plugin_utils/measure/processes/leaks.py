@@ -29,7 +29,8 @@ from ....module_utils.records.measurements.resources import GoroutineStack, Held
 from ....module_utils.records.measurements.services import SettleResult
 from ....module_utils.records.record import ABSENT, NULL
 from ....module_utils.records.sampling import Footprint, ProcessFootprint
-from ....module_utils.stats.slopes import quantile, slope
+from ....module_utils.stats.shifts import student_critical_value
+from ....module_utils.stats.slopes import slope
 from ....module_utils.stats.summaries import number
 from ....module_utils.text.host_trouble import by_reason
 from ....module_utils.text.units import pluralize
@@ -291,7 +292,8 @@ def _levels_off(points: Points) -> bool:
     curve_error = min(unexplained([math.exp(-speed * share) for share in shares]) for speed in DECAY_RATES)
     if freedom <= 0:
         return False
-    return (unexplained(shares) - curve_error) * freedom > quantile(1 - FALSE_ALARM_RATE, freedom) ** 2 * curve_error
+    critical_t = student_critical_value(2 * FALSE_ALARM_RATE, freedom)
+    return (unexplained(shares) - curve_error) * freedom > critical_t**2 * curve_error
 
 
 def _rises_steadily(points: Points, confidence: float, grain: float) -> bool:
@@ -305,7 +307,7 @@ def _rises_steadily(points: Points, confidence: float, grain: float) -> bool:
         return mean > 0
     width = math.fsum(x - previous_x for (previous_x, _previous_y), (x, _y) in pairwise(points)) / len(slopes)
     spread = max(statistics.stdev(slopes, mean), grain / width / math.sqrt(12))
-    return mean > quantile((1 + confidence) / 2, len(slopes) - 1) * spread / math.sqrt(len(slopes))
+    return mean > student_critical_value(1 - confidence, len(slopes) - 1) * spread / math.sqrt(len(slopes))
 
 
 def _largest_growth(rows: list[Held]) -> Figure | None:

@@ -62,6 +62,12 @@ def test_equal_samples_have_an_interval_of_no_width():
     assert means.mean_interval([4.0] * 10) == (4.0, 4.0, 4.0)
 
 
+def test_the_margin_has_the_exact_quantile_of_students_t():
+    values = [-1.0, 1.0] * 3
+    _mean, _low, high = means.mean_interval(values)
+    assert high / (statistics.stdev(values) / 6**0.5) == pytest.approx(2.570582, rel=1e-6)  # 5 degrees of freedom
+
+
 def test_the_interval_of_independent_samples_is_student_s():
     values = [float(value) for value in random.Random(3).sample(range(1000), 20)]
     mean, low, high = means.mean_interval(values)

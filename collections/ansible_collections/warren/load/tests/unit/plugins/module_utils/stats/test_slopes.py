@@ -8,7 +8,8 @@ import random
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.stats.slopes import quantile, slope
+from ansible_collections.warren.load.plugins.module_utils.stats.shifts import student_critical_value
+from ansible_collections.warren.load.plugins.module_utils.stats.slopes import slope
 
 
 def test_a_line_has_no_error():
@@ -72,4 +73,4 @@ def test_95_of_100_intervals_hold_the_truth():
     ],
 )
 def test_students_quantiles_are_those_of_the_tables(probability, freedom, value):
-    assert quantile(probability, freedom) == pytest.approx(value, rel=1e-5, abs=1e-9)
+    assert student_critical_value(2 * (1 - probability), freedom) == pytest.approx(value, rel=1e-5, abs=1e-9)
