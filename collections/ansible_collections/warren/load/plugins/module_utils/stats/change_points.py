@@ -94,11 +94,7 @@ def serial_correlation(values: Sequence[float], changes: Sequence[LevelShift]) -
         residuals += [value - level for value in logs[start:end]]
     if max(residuals) - min(residuals) < 1e-9:
         return None
-    ordered = sorted(residuals)  # correlate ranks instead of values, so that outliers do not weaken the estimate
-    ranks = [
-        bisect.bisect_left(ordered, residual) + bisect.bisect_right(ordered, residual) - len(residuals)
-        for residual in residuals
-    ]
+    ranks = _centred_ranks(residuals)  # correlate ranks instead of values, so that outliers do not weaken the estimate
     estimate = sum(a * b for a, b in itertools.pairwise(ranks)) / sum(rank * rank for rank in ranks)
     # Correct the downward bias of the estimate r. Fitting a mean causes (1 + 4r) / n, and each change point adds more.
     return estimate + (1 + 4 * max(estimate, 0) + _BIAS_PER_CHANGE * len(changes)) / len(logs)
@@ -169,6 +165,11 @@ def split_p_value(share: float, n: int) -> float:
     return min(1.0, 2 / math.pi * (integral(math.pi / 2, 64) + math.fsum(integral(angle / 2, 4) for angle in angles)))
 
 
+def _centred_ranks(values: Sequence[float]) -> list[int]:
+    ordered = sorted(values)
+    return [bisect.bisect_left(ordered, value) + bisect.bisect_right(ordered, value) - len(values) for value in values]
+
+
 def _noise(values: Sequence[float]) -> float:
     """Estimate the standard deviation from successive differences, which a level shift barely affects."""
     return statistics.fmean(abs(b - a) for a, b in itertools.pairwise(values)) * math.sqrt(math.pi) / 2
@@ -227,9 +228,7 @@ def _ranks_agree(values: Sequence[float], split: int, alpha: float) -> bool:
     n = len(values)
     if rank_p_value(values[:split], values[split:]) * _effective_tests(n) <= alpha:
         return True
-    ordered = sorted(values)
-    ranks = (bisect.bisect_left(ordered, value) + bisect.bisect_right(ordered, value) - n for value in values)
-    sums = list(itertools.accumulate(ranks, initial=0))
+    sums = list(itertools.accumulate(_centred_ranks(values), initial=0))
     other_edge = max(
         (edge for edge in range(n + 1) if abs(edge - split) >= MIN_SIDE_LENGTH),
         key=lambda edge: (sums[edge] - sums[split]) ** 2 / (abs(edge - split) * (n - abs(edge - split))),

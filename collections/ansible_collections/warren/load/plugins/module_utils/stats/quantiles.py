@@ -68,14 +68,14 @@ def _binomial_cutoff(n: int, q: float, tail: float) -> int:
 
 
 @functools.lru_cache(maxsize=256)
-def interval_ranks(n: int, q: float, confidence: float = CONFIDENCE) -> Ranks:
-    """Return the ranks of the samples that enclose the true quantile ``q`` (0 < q < 1) with at least ``confidence``.
+def interval_ranks(n: int, q: float) -> Ranks:
+    """Return the ranks of the samples that enclose the true quantile ``q`` (0 < q < 1) with at least CONFIDENCE.
 
     The interval is exact and equal-tailed: the number of samples below the quantile is binomial(n, q).
     """
     if n < 1:
         return Ranks(None, None)
-    tail = (1 - confidence) / 2
+    tail = (1 - CONFIDENCE) / 2
     below = _binomial_cutoff(n, q, tail)
     above = _binomial_cutoff(n, 1 - q, tail)
     return Ranks(below + 1 if below >= 0 else None, n - above if above >= 0 else None)
@@ -118,7 +118,6 @@ def quantile_interval(
     )
 
 
-def samples_to_bound(q: float, confidence: float = CONFIDENCE, *, one_sided: bool = False) -> int:
+def samples_to_bound(q: float) -> int:
     """Return how many samples are needed for an upper confidence bound on quantile ``q``, such as 368 for p99."""
-    tail = (1 - confidence) if one_sided else (1 - confidence) / 2
-    return math.ceil(math.log(tail) / math.log(q))
+    return math.ceil(math.log((1 - CONFIDENCE) / 2) / math.log(q))

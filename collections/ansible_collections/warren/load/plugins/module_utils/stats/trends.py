@@ -17,6 +17,7 @@ from __future__ import annotations
 import math
 import statistics
 import typing as t
+from collections import Counter
 
 from .correlation import effective_size
 
@@ -87,10 +88,7 @@ def sustained_trend(times: Sequence[float], values: Sequence[float], confidence:
     split = sum(time < middle for time in times)
     if min(split, len(times) - split) < 2:
         return trend(times, values, confidence)._replace(low=None, high=None)
-    halves = [
-        trend(times[:split], values[:split], confidence),
-        trend(times[split:], values[split:], confidence),
-    ]
+    halves = [trend(times[:split], values[:split], confidence), trend(times[split:], values[split:], confidence)]
     lows = [half.low for half in halves if half.low is not None]
     highs = [half.high for half in halves if half.high is not None]
     bounded_halves = [half for half in halves if half.high is not None]
@@ -136,8 +134,5 @@ def downsample(times: Sequence[float], values: Sequence[float]) -> list[tuple[fl
 def _variance(values: Sequence[float]) -> float:
     """Return the variance of Mann-Kendall's S in the absence of a trend, corrected for ties."""
     n = len(values)
-    counts: dict[float, int] = {}
-    for value in values:
-        counts[value] = counts.get(value, 0) + 1
-    ties = sum(count * (count - 1) * (2 * count + 5) for count in counts.values())
+    ties = sum(count * (count - 1) * (2 * count + 5) for count in Counter(values).values())
     return (n * (n - 1) * (2 * n + 5) - ties) / 18

@@ -10,9 +10,7 @@ import dataclasses
 import typing as t
 
 from ...records.measurements.capacity import SizeFailure
-from ...records.measurements.services import CreateResult
 from ...records.run_names import owning_run, run_id_of_node
-from ...records.shapes import load
 from ...text.units import pluralize
 from ..phases import create
 from ..polling.observing import Observer
@@ -172,7 +170,7 @@ class SizedLoad:
             first=first_number,
             kinds=options.kinds,
         )
-        result = load(CreateResult, await create.run(self._cluster, create_options, reporter))
+        result = await create.run(self._cluster, create_options, reporter)
         failed = (result.failed or 0) + (result.ambiguous or 0)
         return failed_creates(failed, count, result.causes) if failed else None
 

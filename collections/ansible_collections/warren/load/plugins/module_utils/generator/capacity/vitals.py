@@ -95,10 +95,8 @@ class ResourceMonitor:
         for name, pid in self._pids.items():
             usage = process_table.usage(pid)
             if usage is not None and usage.start == self._start_times[name]:
-                cpu, waited = (
-                    process_table.cpu_clock(pid) or usage.cpu or 0.0,
-                    process_table.cpu_wait_seconds(pid) or 0.0,
-                )
+                cpu = process_table.cpu_clock(pid) or usage.cpu or 0.0
+                waited = process_table.cpu_wait_seconds(pid) or 0.0
                 memory = usage.rss / MEGABYTE
                 self._readings[name].append(_Reading(time.time(), memory, cpu, waited, machine, stolen))
 

@@ -63,8 +63,6 @@ class ScheduleShare(t.NamedTuple):
 
 
 ALL = ScheduleShare()
-
-
 COLUMNS = ("origin_unix_s", "intended_s", "sent_s", "done_s", "error")
 
 
@@ -103,11 +101,7 @@ class _Monitor:
             await asyncio.sleep(WATCH_PERIOD)
 
 
-def _never() -> bool:
-    return False
-
-
-def _ignore(_done: object) -> None:
+def _ignore(*_arguments: object) -> None:
     return None
 
 
@@ -195,7 +189,7 @@ async def open_loop(
     outstanding: int = 1000,
     patient: bool = False,
     drain: float = 10.0,
-    ended: Callable[[], object] = _never,
+    ended: Callable[[], object] = _ignore,
     hopeless: Callable[[Recording], object] | None = None,
     progress: Callable[[int], None] = _ignore,
     keep: Callable[[Recording], None] = _ignore,
@@ -221,9 +215,6 @@ async def open_loop(
     pending: dict[asyncio.Task[None], float] = {}  # task -> start time, oldest first
     monitor = _Monitor(ended, progress, keep, hopeless)
 
-    def forget(task: asyncio.Task[None]) -> None:
-        pending.pop(task, None)
-
     async with monitor.watching(recording):
         start = recording.began = clock() + LEAD if share.start is None else share.start
         recording.origin = time.time() + start - clock()
@@ -246,7 +237,7 @@ async def open_loop(
                 continue
             task = loop.create_task(caller.make_call(index, offset))
             pending[task] = clock()
-            task.add_done_callback(forget)
+            task.add_done_callback(pending.pop)
             await asyncio.sleep(0)  # yield so that the task can send, even when we are behind schedule
         recording.sending = clock() - start
         drain_end = clock() + drain
@@ -265,7 +256,7 @@ async def closed_loop(
     concurrency: int,
     *,
     drain: float = 10.0,
-    ended: Callable[[], object] = _never,
+    ended: Callable[[], object] = _ignore,
     progress: Callable[[int], None] = _ignore,
     keep: Callable[[Recording], None] = _ignore,
     describe: Callable[[BaseException], str] = describe_by_type,

@@ -206,13 +206,13 @@ class Audit:
         stolen = _difference(after.steal_ticks, before.steal_ticks)
         ticks = _difference(after.all_ticks, before.all_ticks)
         result = GeneratorAudit(
-            send_lag_p99_ms=_round(quantile(sorted(send_lag_ms), 0.99)) if send_lag_ms else None,
-            run_delay_ms_per_s=None if delay is None else _round(delay / 1e6 / seconds),
-            cpu_pressure_percent=None if pressure_us is None else _round(min(100.0, pressure_us / 1e4 / seconds)),
+            send_lag_p99_ms=round(quantile(sorted(send_lag_ms), 0.99), 3) if send_lag_ms else None,
+            run_delay_ms_per_s=None if delay is None else round(delay / 1e6 / seconds, 3),
+            cpu_pressure_percent=None if pressure_us is None else round(min(100.0, pressure_us / 1e4 / seconds), 3),
             cpu_pressure_avg10=pressure(self._proc).get("avg10"),
-            steal=None if stolen is None or not ticks else _round(100.0 * stolen / ticks),
-            gc_pause_max_ms=_round(self.gc_pause_max * 1e3),
-            loop_stall_max_ms=_round(self.stall_max * 1e3),
+            steal=None if stolen is None or not ticks else round(100.0 * stolen / ticks, 3),
+            gc_pause_max_ms=round(self.gc_pause_max * 1e3, 3),
+            loop_stall_max_ms=round(self.stall_max * 1e3, 3),
             shares_host_with=sorted(shares_host_with),
         )
         result.unavailable = [
@@ -229,10 +229,6 @@ class Audit:
         result.valid = not exceeded
         result.reasons = [*exceeded, *_explanations(result)] if exceeded else []
         return result
-
-
-def _round(value: float) -> float:
-    return round(value, 3)
 
 
 def _exceeded_limits(audit: GeneratorAudit) -> list[str]:

@@ -13,8 +13,6 @@ from ...records.events import Begins, Ended, Event
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
-LOADED = ("create", "await")  # the phases that start the services; startup can be measured only once
-
 
 class KilledInCleanup(ValueError):
     """The run has nothing left to measure. ``advice`` names the playbook that reports it, and its arguments."""
@@ -30,13 +28,11 @@ class KilledInCleanup(ValueError):
 def finished_steps(run_id: str, events: Iterable[Event], steps: Sequence[Mapping[str, t.Any]]) -> dict[str, t.Any]:
     """Return the result of each step that finished before the run was killed, by step key.
 
-    ``events`` are the run's journal entries. ``steps`` are the scenario's steps, as returned by Schedule.resumable.
-    A step's ``creates`` and ``awaits`` flags say whether it creates services or waits for their containers; by
-    default they are derived from its phase.
+    ``events`` are the run's journal entries. ``steps`` are the scenario's steps, as returned by Schedule.resume_steps.
+    A step's ``creates`` and ``awaits`` flags say whether it creates services or waits for their containers.
 
     Raises ValueError if the run cannot be resumed, for example because the service settings have changed.
     """
-    steps = [{"creates": step["phase"] == LOADED[0], "awaits": step["phase"] == LOADED[1], **step} for step in steps]
     results: dict[str, t.Any] = {}
     begin_events: dict[str, Begins] = {}
     for event in events:

@@ -187,7 +187,6 @@ def merge_audits(audits: Mapping[str, GeneratorAudit], lost: Sequence[str] = ())
     Each metric takes its worst value, and each message is prefixed with its generator's name. ``lost`` holds the
     error messages about generators whose results are missing.
     """
-
     parts = audits.values()
     shortfalls = [*lost, *(f"{name}: {audit.shortfall}" for name, audit in audits.items() if audit.shortfall)]
     return GeneratorAudit(

@@ -9,6 +9,7 @@ The engine reports its progress in status.json. The controller touches the lease
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import time
@@ -94,11 +95,8 @@ class Status:
             **({"capture": self._capture} if self._capture else {}),
             **({"down": self._down} if self._down else {}),
         }
-        try:
-            with replacing(self._path) as file:
-                file.write(f"{json.dumps(document)}\n".encode())
-        except OSError:
-            pass
+        with contextlib.suppress(OSError), replacing(self._path) as file:
+            file.write(f"{json.dumps(document)}\n".encode())
 
 
 class Lease:

@@ -92,13 +92,7 @@ class RoundProfiler:
         process = self._side.spec["manager"]["name"]
         file = f"{process}-{moment}-{profile}.pb.gz"
         self._side.files[f"profiles/{file}"] = content
-        names: Tree = {
-            "process": process,
-            "kind": "manager",
-            "moment": moment,
-            "profile": profile,
-            "file": file,
-        }
+        names: Tree = {"process": process, "kind": "manager", "moment": moment, "profile": profile, "file": file}
         names |= {"from_start": True} if profile == "allocs" else {}
         self.captures.append(
             {**names, "began": began, "seconds": time.time() - began, "bytes": len(content), "top": None}

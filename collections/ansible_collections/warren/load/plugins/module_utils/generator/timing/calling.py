@@ -40,7 +40,7 @@ from ..engine import calls as engine
 from ..engine.arrivals import RISING, parts, schedule_duration
 from ..engine.generator_audit import Stalls
 from ..polling.observing import check_positive, check_run_id, most_frequent
-from .methods import DEFAULT, WRITES, Mix, join_method_names, parse_mix, requests, shuffled_methods
+from .methods import DEFAULT, WRITES, Mix, parse_mix, requests, shuffled_methods
 
 if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator, Awaitable, Callable, Collection, Sequence
@@ -460,4 +460,4 @@ def shortfall(recording: Recording, offsets: Sequence[float]) -> str:
 
 def describe_mix(calls: PlannedCalls) -> LatencyResult:
     """Return the called methods, their weights and the reply size, for the results."""
-    return LatencyResult(method=join_method_names(calls.mix), mix=calls.mix, reply_bytes=calls.reply_bytes)
+    return LatencyResult(method="+".join(calls.mix), mix=calls.mix, reply_bytes=calls.reply_bytes)

@@ -24,15 +24,7 @@ if t.TYPE_CHECKING:
 
     from ...records.messages import ServiceRecord
 
-READS = (
-    "GetClusterInfo",
-    "GetService",
-    "ListContainers",
-    "ListNodes",
-    "ListSecrets",
-    "ListServices",
-    "ListVolumes",
-)
+READS = ("GetClusterInfo", "GetService", "ListContainers", "ListNodes", "ListSecrets", "ListServices", "ListVolumes")
 WRITES = ("DeleteSecret", "UpdateService")
 METHODS = (*READS, *WRITES)
 DEFAULT = defaults.LATENCY_METHODS
@@ -58,11 +50,6 @@ def parse_mix(words: Iterable[str]) -> Mix:
     if not mix:
         raise ValueError(f"no method is named; name one of {', '.join(METHODS)}")
     return mix
-
-
-def join_method_names(mix: Iterable[str]) -> str:
-    """Join the method names of a mix with ``+``."""
-    return "+".join(mix)
 
 
 def shuffled_methods(mix: Mix, calls: int, seed: int) -> list[str]:

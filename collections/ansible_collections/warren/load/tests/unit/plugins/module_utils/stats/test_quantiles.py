@@ -193,10 +193,9 @@ def test_the_interval_encloses_the_value(values, q):
     assert 1 <= effective <= len(values)
 
 
-@pytest.mark.parametrize(("q", "two_sided", "one_sided"), [(0.95, 72, 59), (0.99, 368, 299), (0.999, 3688, 2995)])
-def test_samples_to_bound(q, two_sided, one_sided):
-    assert quantiles.samples_to_bound(q) == two_sided
-    assert quantiles.samples_to_bound(q, one_sided=True) == one_sided
+@pytest.mark.parametrize(("q", "samples"), [(0.95, 72), (0.99, 368), (0.999, 3688)])
+def test_samples_to_bound(q, samples):
+    assert quantiles.samples_to_bound(q) == samples
 
 
 @given(QUANTILES)

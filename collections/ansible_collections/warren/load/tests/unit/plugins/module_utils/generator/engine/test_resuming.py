@@ -31,6 +31,7 @@ def phase(name, stopped=None, options=None, **measurements):
 def resumed(events, asked):
     modes = {"create": "if finished", "await": "if finished", "latency": "again"}
     steps = [{"key": name, "phase": name, "beside": "", "resume": mode, "asked": asked} for name, mode in modes.items()]
+    steps = [step | {"creates": step["key"] == "create", "awaits": step["key"] == "await"} for step in steps]
     return finished_steps(RUN_ID, as_events(events), steps)
 
 
