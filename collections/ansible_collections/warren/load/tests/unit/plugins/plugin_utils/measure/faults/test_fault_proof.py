@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.judge import judging, rows
 from ansible_collections.warren.load.plugins.module_utils.node.faults.fault_kinds import FATAL, KINDS
 from ansible_collections.warren.load.plugins.module_utils.records.measurements.faults import HostFault
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
 from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.plugin_utils.measure.faults.fault_figures import fault_metrics
 from ansible_collections.warren.load.plugins.plugin_utils.measure.faults.fault_proof import failures
@@ -59,7 +60,7 @@ def test_a_fault_that_stays_comes_first_but_a_kill_cannot_stay():
 def judged(options, fault, failed=(), **measured):
     """Return the results of a run with this fault, and its summary."""
     measured = options["measurements"] | fault_metrics([load(HostFault, fault)]) | measured
-    audit = options["audit"] | {"test_bed": next(failures(measured), {})}
+    audit = options["audit"] | {"test_bed": next(failures(load(Measurements, measured)), {})}
     wanted = ("manager-memory", "containers-stable", "wrong-replies")
     own = rows.load_rows([row for row in objectives() if row["id"] in wanted])
     judgement = judging.judge(measured, audit, own, scale="small", marks=["hollow"])
