@@ -96,10 +96,12 @@ class Causes:
         return f"during {effects.phase}" if effects.prompted else ""
 
     def rank(self, entry: t.Mapping[str, object]) -> int:
-        """Return a miss's rank within its family. Side effects that their step did not prompt are mere symptoms."""
-        effects = cause_evidence.side_effects_of(self.measurements, entry.get("step"))
-        is_unprompted = cause_evidence.objective_id(entry) == "side-effects" and effects.prompted == []
-        return -1 if is_unprompted else row_defaults.kind(entry).get("rank", 0)
+        """Return a miss's rank within its family. One that only followed another change of containers ranks last."""
+        is_effect = {
+            "side-effects": cause_evidence.side_effects_of(self.measurements, entry.get("step")).prompted == [],
+            "containers-died": self.measurements.invariants.surplus_first,
+        }
+        return -1 if is_effect.get(cause_evidence.objective_id(entry)) else row_defaults.kind(entry).get("rank", 0)
 
     def weight(
         self, cause: str, miss: Miss | t.Mapping[str, object], seen: t.Mapping[str, object] | None = None

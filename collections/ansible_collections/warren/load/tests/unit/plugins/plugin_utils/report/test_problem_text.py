@@ -121,3 +121,12 @@ def test_an_exit_that_warren_misreported_after_a_worker_s_crash_is_no_second_pro
     measurements["resources"] = {"workers": [worker], "ended": {"value": 1, "unit": "processes"}}
     problem = problem_of(measurements, "process-stability", "exit-states")
     assert problem.objectives == ["process-stability", "exit-states"]
+
+
+@pytest.mark.parametrize(("surplus_first", "main"), [(True, "containers-stable"), (False, "containers-died")])
+def test_the_exits_of_surplus_containers_do_not_lead(surplus_first, main):
+    counts = {"containers_changed": 3, "containers_ended": 3, "containers_extra": 3}
+    invariants = counts | {"surplus_first": surplus_first, "examples": {"containers": ["a"]}}
+    containers = {"died": 3, "deaths": [{"host": "node-1", "exit_code": 143, "count": 3}]}
+    problem = problem_of({"invariants": invariants, "containers": containers}, "containers-stable", "containers-died")
+    assert problem.objectives[0] == main
