@@ -3,9 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The table that decides whose fault something is: Warren's, the test bed's or the user's.
 
-Other code gathers facts about a failed start, an incident or a miss, and calls decide(). The first row that is about
-that subject, and whose facts all hold, decides. Warren's fault is a `fail`, the test bed's makes a miss `invalid`, and
-the user's is an error. cause_table.py then says which of Warren's faults explain each other.
+Other code gathers facts about a failed start, an incident, a miss or a failed size of the capacity search, and calls
+decide(). The first row that is about that subject, and whose facts all hold, decides. Warren's fault is a `fail`, the
+test bed's makes a miss `invalid`, and the user's is an error. cause_table.py then says which of Warren's faults
+explain each other.
 """
 
 from __future__ import annotations
@@ -102,6 +103,12 @@ class Fact(enum.Flag):
     MET_WITHOUT_WAIT = enum.auto()  # without the managers' wait for a CPU, the value would not fail
     GENERATOR_LAGGED = enum.auto()  # enough to change the verdict
 
+    # At one size of the capacity search.
+    MANAGER_WAITED = enum.auto()  # for a CPU, more than is noise
+    HOLLOW_STARVED = enum.auto()
+    HOLLOW_UNFIT = enum.auto()  # their process exited, fell silent or could not keep up
+    GENERATOR_SATURATED = enum.auto()
+
 
 NOTHING = Fact(0)
 WARREN, TEST_BED, USER = Party
@@ -117,6 +124,17 @@ class Blame(t.NamedTuple):
     """The row does not apply if one of these holds."""
 
 
+def failed_size(cause: str) -> Miss:
+    """Return the subject for one way in which a size of the capacity search failed, such as `heartbeats`."""
+    return Miss(f"size: {cause}", _SIZE)
+
+
+def _sizes(*causes: str) -> tuple[str, ...]:
+    return tuple(failed_size(cause).name for cause in causes)
+
+
+_SIZE = "a failed size"
+_SLOW_SIZE = _sizes("unreachable", "heartbeats", "nodes", "containers", "scheduler", "calls")
 _START, _INCIDENT, _ANY = (FAILED_START.name,), (INCIDENT.name,), ()
 _RAN_THERE = tuple(name for name in NEED_WORKERS if name not in ("left-on-hosts", "leaked-containers"))
 _UNFINISHED = (
@@ -181,6 +199,12 @@ TABLE = (
     Blame(("create.ambiguous",), Fact.STARVED | Fact.SLOW_ANSWERS, TEST_BED, BUSY_HOST, Fact.OTHER_ERRORS),
     Blame(_ANY, Fact.MET_WITHOUT_WAIT, TEST_BED, BUSY_HOST),
     Blame(_ANY, Fact.GENERATOR_LAGGED, TEST_BED, GENERATOR),
+    # A size that the capacity search could not hold.
+    Blame((_SIZE,), Fact.HOLLOW_UNFIT, TEST_BED, OWN_PROCESS),
+    Blame(_sizes("heartbeats", "nodes", "containers"), Fact.HOLLOW_STARVED, TEST_BED, OWN_PROCESS),
+    Blame(_sizes("calls"), Fact.GENERATOR_SATURATED, TEST_BED, GENERATOR),
+    Blame(_SLOW_SIZE, Fact.MANAGER_WAITED, TEST_BED, BUSY_HOST, unless=Fact.OTHER_ERRORS),
+    Blame((_SIZE,), Fact.MANAGER_WAITED | Fact.TIMED_OUT, TEST_BED, BUSY_HOST),
     # Whatever nothing else explains.
     Blame(_ANY, NOTHING, WARREN, BUILD),
 )

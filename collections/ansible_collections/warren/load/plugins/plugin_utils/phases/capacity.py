@@ -14,10 +14,10 @@ from ...module_utils.generator.capacity.answer import (
     HOLLOW,
     LIMITED_BY,
     WARREN,
-    WORKER_CAUSES,
     add_conclusions,
     bracketing_rows,
     inconclusive_sizes,
+    is_excused,
     rank_failures,
 )
 from ...module_utils.generator.capacity.fleets import MIN_FAILED_CALLS
@@ -25,6 +25,7 @@ from ...module_utils.generator.capacity.options import FIRST_SIZES, MAX_SIZES, S
 from ...module_utils.generator.capacity.search import DIMENSIONS, format_load_size
 from ...module_utils.generator.checks.worker_memory import holder
 from ...module_utils.generator.workload import GLOBAL, workload
+from ...module_utils.judge import blame
 from ...module_utils.node.sampler import counters
 from ...module_utils.records.figures import Figure
 from ...module_utils.records.measurements.capacity import CapacityResult, Growth, SizeFailure, SizeRow
@@ -347,7 +348,7 @@ def _reattribute_failure(failure: SizeFailure, wait_share: float) -> SizeFailure
 
     ``wait_share`` is the fraction of the time that the hollow workers waited for a CPU.
     """
-    if not is_starved(wait_share, unfinished=True) or failure.of != WARREN or failure.cause not in WORKER_CAUSES:
+    if not (is_starved(wait_share, unfinished=True) and is_excused(failure, blame.Fact.HOLLOW_STARVED)):
         return failure
     evidence = f"{failure.evidence}, while hollow workers waited {min(1.0, wait_share):.0%} of the time for a CPU"
     return SizeFailure(cause=failure.cause, of=HOLLOW, evidence=evidence)

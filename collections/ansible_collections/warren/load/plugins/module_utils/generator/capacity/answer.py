@@ -10,6 +10,7 @@ import copy
 import typing as t
 
 from ...api.errors import TIMEOUT, facts_of
+from ...judge.blame import Fact, failed_size, holding, is_of_test_bed
 from ...records.figures import Figure
 from ...records.measurements.capacity import CapacityResult, Growth, Prediction, SizeFailure, SizeRow, Trial
 from ...records.record import NULL
@@ -30,7 +31,6 @@ CAUSES = (
     *("memory", "scheduler", "calls"),
 )
 WORKER_CAUSES = ("heartbeats", "nodes", "containers")
-CPU_INDEPENDENT_CAUSES = ("crash", "replies", "refusals", "memory", "creates", "duplicates")
 FITTED: dict[str, Callable[[Trial], float | None]] = {
     "latency_p50": lambda row: row.latency_p50,
     "scheduler_time": lambda row: row.scheduler_time,
@@ -62,8 +62,10 @@ def failed_creates(failed: int, sent: int, errors: Mapping[str, int]) -> SizeFai
     return SizeFailure(cause="creates", of=WARREN, evidence=evidence, timed_out=TIMEOUT in facts_of(error))
 
 
-def _starvation_can_cause(failure: SizeFailure) -> bool:
-    return failure.cause not in CPU_INDEPENDENT_CAUSES if failure.timed_out is None else failure.timed_out
+def is_excused(failure: SizeFailure, facts: Fact) -> bool:
+    """Return whether ``facts`` take the blame for a failure off Warren."""
+    errors = holding({Fact.TIMED_OUT: failure.timed_out, Fact.OTHER_ERRORS: failure.timed_out is False})
+    return failure.of == WARREN and is_of_test_bed(failed_size(failure.cause), facts | errors)
 
 
 def rank_failures(row: Trial) -> list[SizeFailure]:
@@ -78,7 +80,7 @@ def rank_failures(row: Trial) -> list[SizeFailure]:
         excuse = f", while a manager waited {wait_percent:.0f} % of the time for a CPU that other programs used"
         failures = [
             SizeFailure(cause=failure.cause, of=CPU, evidence=failure.evidence + excuse)
-            if failure.of == WARREN and _starvation_can_cause(failure)
+            if is_excused(failure, Fact.MANAGER_WAITED)
             else failure
             for failure in failures
         ]

@@ -11,6 +11,7 @@ import typing as t
 
 from ...api.errors import WarrenError, is_transient, other_than_timeouts
 from ...api.timers import HEARTBEAT, NODE_DOWN_WITHIN, SCHEDULER_TICK
+from ...judge.blame import Fact
 from ...judge.judging import judge
 from ...judge.limits import deciding_limit_text
 from ...judge.model import Judgement
@@ -28,7 +29,7 @@ from ..phases.throughput import BUSY, MAX_OPEN_LOOP_CALLS
 from ..polling.observing import Observer, ready_workers
 from ..polling.record_watch import Changes, watch_records
 from ..timing.probe_results import default_count
-from .answer import CPU, GENERATOR, HOLLOW, WARREN, failed_creates, rank_failures
+from .answer import CPU, GENERATOR, HOLLOW, WARREN, failed_creates, is_excused, rank_failures
 from .census import Census, take_census
 from .fleets import describe_failed_calls, failed_calls, time_calls
 from .options import SCENARIO
@@ -197,10 +198,9 @@ class TrialRunner:
         texts = {"heartbeats": describe_failed_calls(before, after), **census.problems(when)}
         failures = [_failure(cause, text) for cause, text in texts.items() if text]
         if hollow_problem := self._fleets.health_problem(before, after):
-            return [
-                _failure("heartbeats", hollow_problem, HOLLOW),
-                *(_failure(failure.cause, failure.evidence, HOLLOW) for failure in failures),
-            ]
+            failures.insert(0, _failure("heartbeats", hollow_problem))
+            for failure in failures:
+                failure.of = HOLLOW if is_excused(failure, Fact.HOLLOW_UNFIT) else WARREN
         return failures
 
     async def _measure(self, shape: LoadSize, reporter: Reporter, step: str) -> tuple[Trial, bool]:
@@ -307,7 +307,8 @@ def _objective_failure(
     value = ("at least " if judgement["at_least"] else "") + quantity(judgement["value"] or 0.0, judgement["unit"])
     text = f"{judgement['label']} was {value} (limit {deciding_limit_text(judgement)})"
     saturated = generator is not None and generator.cpu + generator.cpu_wait >= BUSY
-    if judgement["verdict"] != "invalid" and not (cause == "calls" and saturated):
+    is_generator = saturated and is_excused(_failure(cause, text), Fact.GENERATOR_SATURATED)
+    if judgement["verdict"] != "invalid" and not is_generator:
         return _failure(
             cause, f"{text}: {next(iter(errors))}" if errors and judgement["id"] == "calls-answered" else text
         )
