@@ -16,10 +16,9 @@ from ...records.figures import Spread
 from ...records.measurements.calls import AroundFault, PeriodCalls
 from ...stats.summaries import summary
 from ..engine.fault_marks import read_episodes
-from ..polling.observing import in_background
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Sequence
+    from collections.abc import AsyncIterator, Callable, Collection, Sequence
     from pathlib import Path
 
     from ..engine.fault_marks import Episode
@@ -29,9 +28,8 @@ POLL_INTERVAL = 0.1  # seconds between checks of the marker files
 RECONNECT_TIME = 0.5  # seconds that the generator gets after a fault to see its end and open a new connection
 
 
-def reconnecting(
-    run_dir: Path, manager: str, reconnect: Callable[[], None]
-) -> contextlib.AbstractAsyncContextManager[None]:
+@contextlib.asynccontextmanager
+async def reconnecting(run_dir: Path, manager: str, reconnect: Callable[[], None]) -> AsyncIterator[None]:
     """Call ``reconnect`` whenever a fault on ``manager`` ends during the block.
 
     After a cut, TCP would leave the old connection silent for about as long again as the cut lasted.
@@ -50,7 +48,12 @@ def reconnecting(
                 previous_count = count
                 reconnect()
 
-    return in_background(watch())
+    watching = asyncio.create_task(watch())
+    try:
+        yield
+    finally:
+        watching.cancel()
+        await asyncio.gather(watching, return_exceptions=True)
 
 
 def touched(
