@@ -13,12 +13,13 @@ from collections import Counter
 from ...stats.quantiles import quantile
 from ...stats.summaries import has_enough_samples
 from ...text.units import number, pluralize
-from .status import STATUS_PERIOD
+from .status import STATUS_PERIOD, with_brief
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable
 
     from .recording import Recording
+    from .reporter import Reporter
 
 MAX_SAMPLED_CALLS = 200  # maximum calls sampled per progress poll, so that the cost does not grow with the call rate
 LOG_RESOLUTION = 50  # latency histogram resolution: each bucket is about 2 % (1/50) wider than the previous one
@@ -50,6 +51,16 @@ class LiveMetrics:
                 keep(recording)
 
         return watch
+
+    def progress_callback(self, reporter: Reporter, calls: int) -> Callable[[int], None]:
+        """Return a callback that reports how many of ``calls`` are done."""
+
+        def progress(done: int) -> None:
+            times = self.progress_text()
+            text, brief = f"{done} of {calls} calls{times}", f"{done}/{calls}{times}"
+            reporter.progress(done, calls, "calls", with_brief(text, brief), now=done == calls)
+
+        return progress
 
     def percentiles(self, *, fresh: bool = False) -> str:
         """Return text such as ``, p50 1.8 ms, p99 7 ms``, or "" if no call has been answered yet."""

@@ -17,13 +17,12 @@ from ...records.record import ABSENT, NULL
 from ..checks.reply_checks import ReplyChecks
 from ..engine.answers import answers
 from ..engine.arrivals import schedule, schedule_duration
-from ..engine.calls import closed_loop, open_loop
+from ..engine.calls import closed_loop
 from ..engine.fault_marks import read_episodes
 from ..engine.generator_audit import Audit
 from ..engine.live_figures import LiveMetrics, final_text
 from ..engine.loop import frozen_gc
 from ..engine.samples import calls_into
-from ..engine.status import with_brief
 from ..polling.observing import check_positive
 from ..polling.retries import Retries
 from ..timing.calibration import calibrate
@@ -36,7 +35,6 @@ from ..timing.calling import (
     describe_mix,
     encoded_requests,
     find_manager,
-    give_up_predicate,
     shortfall,
     summarize_calls,
     summarize_open_loop,
@@ -226,35 +224,16 @@ async def _send(
     keep: Callable[[Recording], None],
     sender: Sender,
 ) -> Recording:
+    if not options.concurrency:
+        return await sender.send(call, offsets, keep, give_up=options.give_up and not options.beside_faults)
     live_metrics = LiveMetrics()
-    count = len(sender.own_offsets(offsets)) if sender.shared else options.calls
-    keep = live_metrics.update_callback(keep)
-
-    def progress(done: int) -> None:
-        times = live_metrics.progress_text()
-        text, brief = f"{done} of {count} calls{times}", f"{done}/{count}{times}"
-        reporter.progress(done, count, "calls", with_brief(text, brief), now=done == count)
-
-    if options.concurrency:
-        return await closed_loop(
-            call,
-            options.calls,
-            options.concurrency,
-            drain=options.timeout,
-            ended=reporter.stopped,
-            progress=progress,
-            keep=keep,
-            describe=describe,
-        )
-    return await open_loop(
+    return await closed_loop(
         call,
-        offsets,
-        share=sender.share,
-        outstanding=options.outstanding,
+        options.calls,
+        options.concurrency,
         drain=options.timeout,
         ended=reporter.stopped,
-        hopeless=give_up_predicate(count) if options.give_up and not options.beside_faults else None,
-        progress=progress,
-        keep=keep,
+        progress=live_metrics.progress_callback(reporter, options.calls),
+        keep=live_metrics.update_callback(keep),
         describe=describe,
     )

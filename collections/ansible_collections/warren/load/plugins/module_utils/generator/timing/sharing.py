@@ -53,7 +53,6 @@ from ..engine.shares import (
     samples_file,
     unpack,
 )
-from ..engine.status import with_brief
 from ..polling.observing import check_positive
 from ..polling.retries import Retries
 from .calling import (
@@ -70,7 +69,7 @@ from .methods import parse_mix
 from .warming import WarmUp
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
+    from collections.abc import Awaitable, Callable, Sequence
 
     from ...api.cluster import Cluster
     from ..checks.reply_checks import ReplyChecks
@@ -131,6 +130,29 @@ class Sender:
         """Wait until the first call of the schedule is nearly due."""
         if self.share.start is not None:
             await self._reporter.pause(self.share.start - LEAD - time.monotonic())
+
+    async def send(
+        self,
+        call: Callable[[int], Awaitable[object]],
+        offsets: Sequence[float],
+        keep: Callable[[Recording], None],
+        *,
+        give_up: bool,
+    ) -> Recording:
+        """Send this generator's share of the calls, and show the progress."""
+        count, live_metrics = len(self.own_offsets(offsets)), LiveMetrics()
+        return await open_loop(
+            call,
+            offsets,
+            share=self.share,
+            outstanding=self._options.outstanding,
+            drain=self._options.timeout,
+            ended=self._reporter.stopped,
+            hopeless=give_up_predicate(count) if give_up else None,
+            progress=live_metrics.progress_callback(self._reporter, count),
+            keep=live_metrics.update_callback(keep),
+            describe=describe,
+        )
 
     def own_offsets(self, offsets: Sequence[float]) -> Sequence[float]:
         """Return the scheduled times of the calls that this generator sends."""
@@ -266,7 +288,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> ShareRe
     encoded = await retries(lambda: encoded_requests(client, options.run_id, mix))
     calls = PlannedCalls(mix, options.calls, options.drawn_from, encoded)
     offsets = schedule(options.arrivals, options.rate, options.calls, options.drawn_from)
-    sender, live_metrics = Sender(options.generators, options.place, options, reporter), LiveMetrics()
+    sender = Sender(options.generators, options.place, options, reporter)
     count = len(sender.own_offsets(offsets))
     with sender.samples(calls) as keep:
         async with calls.through(client, options.timeout, retries) as call:
@@ -275,26 +297,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> ShareRe
             with frozen_gc():
                 await sender.wait_for_start()
                 with Audit() as audit:
-                    recording = await open_loop(
-                        call,
-                        offsets,
-                        share=sender.share,
-                        outstanding=options.outstanding,
-                        drain=options.timeout,
-                        ended=reporter.stopped,
-                        hopeless=give_up_predicate(count) if options.give_up else None,
-                        progress=lambda done: reporter.progress(
-                            done,
-                            count,
-                            "calls",
-                            with_brief(
-                                f"{done} of {count} calls{live_metrics.progress_text()}",
-                                f"{done}/{count}{live_metrics.progress_text()}",
-                            ),
-                        ),
-                        keep=live_metrics.update_callback(keep),
-                        describe=describe,
-                    )
+                    recording = await sender.send(call, offsets, keep, give_up=options.give_up)
             warm_up_recording = await warm_up.recording()
     text = f"{len(recording)} of {count} calls{final_text(recording)}"
     reporter.progress(len(recording), count, "calls", text, now=True)
