@@ -6,26 +6,7 @@
 
 ``Objectives.judge`` gives each objective a verdict, and ``conclude`` combines these into the run's verdict.
 
-The *level* depends only on the measured value: ``target``, ``acceptable`` or ``critical`` as in the table of Warren's
-load testing guide, or ``missed`` for the gap that the table leaves between acceptable and critical.
-
-The *verdict* uses the 95 % confidence interval. ``fail_at`` is the least severe level that counts as a failure. It
-selects the limit to compare with:
-
-==========  =================  =====================================
-fail_at     deciding limit     passes, for an objective ``below``
-==========  =================  =====================================
-acceptable  limits.target      upper bound < target
-missed      limits.acceptable  upper bound < acceptable
-critical    limits.critical    upper bound <= critical
-==========  =================  =====================================
-
-If an objective has no critical limit, its worst level is ``missed``, so ``fail_at=critical`` acts like ``missed``.
-
-The verdict is ``pass`` if the whole interval is on the good side of the limit, ``fail`` if it is all on the bad side,
-and otherwise ``inconclusive``. An unknown bound is assumed to be on the bad side. For example, if the run timed out
-while waiting for an event, the duration is only a lower bound (``at_least``), and its upper bound is unknown.
-
+The documentation of the ``judge`` module defines the levels and the verdicts, and limits.py applies them.
 validity.py and blame.py decide whether the generator, a busy host or a broken test bed makes a miss ``invalid``.
 
 A measurement marked ``complete: false`` can fail but not pass; its ``coverage`` says what was measured. An objective

@@ -77,7 +77,7 @@ class LimitCheck:
         """Return (verdict, basis). The verdict is pass, fail or inconclusive.
 
         The basis is "interval" if the confidence interval was compared with the limit, or "point" if a single value
-        was.
+        was. An unknown bound counts as beyond the limit, like the upper bound of a wait that the run gave up.
         """
         row = self._row
         best: float | None = measured.value

@@ -4,50 +4,15 @@
 
 """Load and validate objectives. Each objective is one row of data.
 
-The keys of a row (* marks the required ones)::
+docs/objectives.md explains the keys that users need, and ValidObjective has their defaults. These are the others::
 
-    id*         a stable name made of lower-case letters and hyphens
-    sentence*   the requirement in words, without numbers
-    junit_name  the JUnit test case name, after "id: "; it must be the same in every run (default: the sentence)
-    label       short name for the table, at most 22 characters (default: from id)
-    source*     where the objective comes from
-    statistic*  the kind of value: p50, p95, p99, mean, max, count, total, rate, ...
-    path*       JMESPath into measurements
-    unit*       unit of the limits; measured values are converted
     measured_in the unit to assume for a measurement that has none (default: unit, before any override by the user)
-    direction*  below | above | equal: on which side of a limit a good value lies
-    inclusive   whether a value equal to the limit passes, as for "100 nodes" (default no, as for "< 100 ms")
-    limits*     {target, acceptable, critical}: numbers, or a JMESPath into measurements ("await.expected").
-                Only target is required, and acceptable defaults to it. Without critical, no value is critical.
-    scales      {scale: limits}: overrides individual limits at that scale
-    advice      what to check if the objective is not met, as a string or a list
-    family      the related objectives and findings, which share a block of the summary (default: by the id's prefix)
     topic       misses of one family are separate problems if their topics differ (default none)
     rank        among the misses of one family, the one with the highest rank leads (default 0)
     traits      any of TRAITS (default none)
     scorecard   {part: row}: the row of qualify.yml that a miss fails in that part, or in `any` part (default: the row
                 of the miss's step or part, or else Other checks)
-    if_missed   what to say of a miss, with the placeholders {value} and {limit} (default: from the label)
-    folded      whether the summary only counts the row if it passes (default no)
-    timed       whether the load generator timed the value, so that its own delay can worsen it (default yes)
-    best        JMESPath to the value without the generator's possible delay. If that misses the limit too, the row
-                fails, however busy the generator was. Without best, a timed row cannot fail if the audit is invalid.
-    timers      the part of a duration spent waiting for Warren's timers, which a busy host cannot lengthen (default 0)
-    exact       whether the value is an exact count, so that its confidence interval is ignored (default no)
-    size        whether the value is the cluster size, which is judged only if all other rows are met (default no)
-    each        read | write: judge the row separately for each measured RPC of that kind; in the row's expressions,
-                ``latency`` covers only that RPC
-    samples     what one sample is, as a plural noun: calls, containers, ... (default calls)
-    marks       the caveats on a run that affect the value: hollow (workers run no containers), shared-host (the
-                generator shares a host with the cluster). The mark simulator always applies. (default none)
-    not_judged_with   {mark: reason}: the value is meaningless in a run that has this mark (see marks)
-    if_missing  the reason to report if the path yields nothing
-    scenarios   the scenarios in which the row is judged (default: all)
-    required    whether the run can pass only if this row is judged (default no; yes for a row that the user adds)
-    promised    a JMESPath condition; if it is true for a run, the row is required
-    advisory    whether the row is informational, unless warren_load_all_targets is set or the user overrides the row
     origin      the file and line of the row, for error messages
-    disabled    whether the row is only listed, and not judged (default no)
 """
 
 from __future__ import annotations
