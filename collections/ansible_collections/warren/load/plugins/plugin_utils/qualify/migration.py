@@ -10,6 +10,7 @@ from ...module_utils.judge.judging import judge
 from ...module_utils.judge.rows import SCORECARD, load_rows
 from ..measure.processes.kept import kept_metrics
 from ..results.model import Results
+from ..run.end.verdict import judge_again
 from .rows import LEAKS
 
 
@@ -24,4 +25,4 @@ def migrate_part(name: str, document: Results) -> None:
     leaks = judge(measurements, {}, rows, scale="custom", scenario=SCORECARD)
     judgement["objectives"] += leaks["judgements"]
     if leaks["verdict"] == "fail":
-        judgement["verdict"], judgement["green"] = "fail", False
+        document["judgement"] = judge_again(document, (), ())
