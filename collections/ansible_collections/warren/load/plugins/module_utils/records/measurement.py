@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Accessors for the nested dictionary of measurements. Each measurement has a value or a reason why it is missing.
+"""Read data whose keys no record declares, such as a user's measurements, and format numbers that may be missing.
 
 A path is a dotted list of keys, such as ``create.service_time.p99``. The empty path refers to the whole tree.
 """
@@ -45,15 +45,11 @@ class Missing:
         return "?"
 
 
-class Invalid(Missing):
-    """A measurement whose stored value is not a finite number."""
-
-
 Measurement = t.Union[Value, Missing]
 
 
 def read(tree: object, path: str = "") -> Measurement:
-    """Return the measurement at a path. It may be stored as a bare number or as a MeasuredValue."""
+    """Return the measurement at a path. It may be stored as a bare number or as a Figure."""
     node = lookup(tree, path) if path else tree
     stored = node if isinstance(node, _MAPPING) else {"value": node}
     raw = stored.get("value", node)
@@ -61,7 +57,7 @@ def read(tree: object, path: str = "") -> Measurement:
         return Missing(f"{path or 'the value'} was not measured")
     value = _finite(raw)
     if value is None:
-        return Invalid(f"{path or 'the value'} is not a finite number")
+        return Missing(f"{path or 'the value'} is not a finite number")
     low, high = _finite(stored.get("low")), _finite(stored.get("high"))
     return Value(value, str(stored.get("unit") or ""), low, high, bool(stored.get("at_least")))
 
@@ -73,19 +69,13 @@ def value_at(tree: object, path: str = "") -> float | None:
 
 
 def value_of(entry: object) -> float | None:
-    """Return the number in a bare number or a MeasuredValue, or None if it is missing or invalid."""
-    return None if entry is None else value_at(entry)
+    """Return the number in a bare number or a Figure, or None if it is missing or invalid."""
+    return value_at(entry)
 
 
 def tail_of(spread: object) -> str:
     """Return the name of a distribution's tail statistic: p99, or max if there are too few samples for that."""
     return "p99" if value_at(spread, "p99.max") is None else "max"
-
-
-def count_at(tree: object, *paths: str) -> int | None:
-    """Return the sum of the counts at the paths, or None if none of them was measured."""
-    counts = [value for path in paths if (value := value_at(tree, path)) is not None]
-    return int(sum(counts)) if counts else None
 
 
 def require(tree: object, path: str = "") -> float:
@@ -131,12 +121,6 @@ def text_at(tree: object, path: str) -> str:
     """Return the string at a path, or an empty one."""
     node = lookup(tree, path)
     return "" if node is None else str(node)
-
-
-def counts_at(tree: object, path: str = "") -> dict[str, int]:
-    """Return the name-to-count dictionary at a path, skipping counts that are missing or invalid."""
-    counts = {str(name): value_at(entry) for name, entry in tree_at(tree, path).items()}
-    return {name: int(count) for name, count in counts.items() if count is not None}
 
 
 def _finite(raw: object) -> float | None:

@@ -8,7 +8,6 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Iterable, Iterator
 
-from ...module_utils.judge.cause_key import crash_site
 from ..measure.processes import start_crashes
 from ..results.model import Results
 from .sets import RunSet
@@ -38,10 +37,9 @@ def stacks(sides: Iterable[tuple[str, RunSet]]) -> list[CrashStack]:
     """Return each side's different crashes, at start-up or later."""
     distinct: dict[tuple[str, ...], CrashStack] = {}
     for side, runs in sides:
-        for _what, stack, title, lines in (
-            crash for document in (*runs.broken, *runs.documents) for crash in of_run(document)
-        ):
-            distinct.setdefault((side, crash_site(stack) or title), CrashStack(side=side, title=title, lines=lines))
+        for document in (*runs.broken, *runs.documents):
+            for _what, stack, title, lines in of_run(document):
+                distinct.setdefault((side, *(stack[1:] or [title])), CrashStack(side=side, title=title, lines=lines))
     return list(distinct.values())
 
 

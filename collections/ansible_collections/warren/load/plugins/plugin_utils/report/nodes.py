@@ -94,11 +94,8 @@ def section(document: Results) -> Iterator[Entry]:
         return
     yield "Nodes"
     # If the load was uneven, a finding says so.
-    make_fact = (
-        fact
-        if any(finding.get("id") == "placement" and finding["severity"] != "note" for finding in document["findings"])
-        else main_fact
-    )
+    is_uneven = any(row["id"] == "placement" and row["severity"] != "note" for row in document["findings"])
+    make_fact = fact if is_uneven else main_fact
     rounds_text = ", summed over all rounds" if in_rounds(measurements) else ""
     yield make_fact("Containers per Node", counts_text(counts) + rounds_text)
     if slowest := slowest_text(document):

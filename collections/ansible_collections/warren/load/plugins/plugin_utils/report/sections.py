@@ -39,28 +39,14 @@ STEP_FIGURES = ("created", "running", "deleted", "duration")
 
 def sections(document: Results) -> tuple[Section, ...]:
     """Return the report sections for which the run has data."""
-    sources: dict[str, Callable[[Results], Iterator[Entry]]]
+    sources: dict[str, Callable[[Results], Iterator[Entry]]] = {"configuration": _configuration}
     if standalone := standalone_phase(document):  # a phase that varies the load itself supplies its own sections
-        sources = {
-            "configuration": _configuration,
-            **standalone.sections,
-            "cost": _process_costs,
-            "steps": _steps,
-            "disks": _disks,
-            "rpcs": _rpcs,
-            "profiles": _profiles,
-        }
+        sources |= {**standalone.sections, "cost": _process_costs, "steps": _steps}
     else:
-        sources = {
-            "configuration": _configuration,
-            "results": _results,
-            "cost": _process_costs,
-            "nodes": nodes.section,
-            "steps": _steps,
-        }
+        sources |= {"results": _results, "cost": _process_costs, "nodes": nodes.section, "steps": _steps}
         sources |= {name: source for phase in PHASES.values() for name, source in phase.sections.items()}
-        sources |= {"memory": _memory, "disks": _disks, "rpcs": _rpcs, "profiles": _profiles}
-    sources["defects"] = known_defects.section
+        sources["memory"] = _memory
+    sources |= {"disks": _disks, "rpcs": _rpcs, "profiles": _profiles, "defects": known_defects.section}
     return tuple(
         Section(
             name,

@@ -48,23 +48,16 @@ def full_report(runs: Runs, groups: Sequence[RunGroup], newest: NewestVerdict) -
 
 def short_report(runs: Runs, groups: Sequence[RunGroup], newest: NewestVerdict) -> Report:
     """Return the report with only the first few groups and change points. Groups with changes come first."""
-    omitted = (
-        [Fact("Not shown", f"{pluralize(len(groups) - MAX_SHORT_REPORT_ITEMS, 'more group')}.")]
-        if groups[MAX_SHORT_REPORT_ITEMS:]
-        else []
-    )
+    omitted, skipped = [], runs.skipped[:MAX_SHORT_REPORT_ITEMS]
+    if more_groups := groups[MAX_SHORT_REPORT_ITEMS:]:
+        omitted.append(Fact("Not shown", f"{pluralize(len(more_groups), 'more group')}."))
     if hidden := newest.problems[MAX_SHORT_REPORT_ITEMS:]:
         omitted.append(Fact("Not shown", f"{pluralize(len(hidden), 'more problem')}."))
     if runs.unfinished:
         omitted.append(Fact("Left out", f"{wording.describe_unfinished(runs)}."))
-    overflow = (
-        [f"{pluralize(len(runs.skipped) - MAX_SHORT_REPORT_ITEMS, 'more file')}."]
-        if runs.skipped[MAX_SHORT_REPORT_ITEMS:]
-        else []
-    )
-    omitted += [
-        Fact("Skipped", sentence, "warning") for sentence in (*runs.skipped[:MAX_SHORT_REPORT_ITEMS], *overflow)
-    ]
+    if more_files := runs.skipped[MAX_SHORT_REPORT_ITEMS:]:
+        skipped.append(f"{pluralize(len(more_files), 'more file')}.")
+    omitted += [Fact("Skipped", sentence, "warning") for sentence in skipped]
     sections = [_short_section(group, groups) for group in sort_groups(groups)[:MAX_SHORT_REPORT_ITEMS]]
     return Report(
         title=f"History: {wording.overview(runs, groups)}",
@@ -91,13 +84,10 @@ def _short_section(group: RunGroup, groups: Sequence[RunGroup]) -> Section:
     for changes in changes_by_run[:MAX_SHORT_REPORT_ITEMS]:
         facts += [Fact(f"From run {changes[0].run.id} on", ""), Fact("  Program", wording.describe_builds(changes[0]))]
         for change in changes:
-            text, uncertainty = (
-                f"{wording.format_medians(change)}, {wording.format_change_size(change)}",
-                wording.describe_uncertainty(change),
-            )
-            facts.append(
-                Fact(f"  {change.measure.label}", f"{text} (or {uncertainty})" if uncertainty else text, change.style)
-            )
+            text = f"{wording.format_medians(change)}, {wording.format_change_size(change)}"
+            if uncertainty := wording.describe_uncertainty(change):
+                text += f" (or {uncertainty})"
+            facts.append(Fact(f"  {change.measure.label}", text, change.style))
     if omitted_count := sum(map(len, changes_by_run[MAX_SHORT_REPORT_ITEMS:])):
         facts.append(Fact("Not shown", f"{pluralize(omitted_count, 'earlier change point')}."))
     differences = truncate_list([clip(text, 60) for text in wording.differences(group, groups)], 2, "; ")

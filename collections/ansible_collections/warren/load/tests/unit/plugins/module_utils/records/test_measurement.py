@@ -10,11 +10,8 @@ import math
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.records.measurement import (
-    Invalid,
     Missing,
     Value,
-    count_at,
-    counts_at,
     read,
     require,
     rows_at,
@@ -36,14 +33,14 @@ def test_a_missing_measurement_has_a_reason_and_is_never_shown_as_a_number(tree)
     assert found == Missing("a.b was not measured")
     assert not found
     assert f"{found} {found:.1f}" == "? ?"
-    assert value_at(tree, "a.b") is count_at(tree, "a.b") is None
+    assert value_at(tree, "a.b") is None
     with pytest.raises(ValueError, match=r"a\.b was not measured"):
         require(tree, "a.b")
 
 
 @pytest.mark.parametrize("stored", [math.nan, math.inf, 10**400, "3", False, [1], {"p50": 1}, {"value": "3"}])
 def test_anything_but_a_finite_number_is_invalid(stored):
-    assert read({"a": stored}, "a") == Invalid("a is not a finite number")
+    assert read({"a": stored}, "a") == Missing("a is not a finite number")
     assert value_at({"a": stored}, "a") is None
 
 
@@ -52,7 +49,5 @@ def test_a_value_keeps_its_unit_and_its_valid_bounds():
     assert read(stored) == Value(2.0, "ms", 0.0, None, at_least=True)
 
 
-def test_counts_and_rows_leave_out_what_is_not_one():
-    assert counts_at({"a": {"x.y": 0, "b": None, "c": {"value": 2}}}, "a") == {"x.y": 0, "c": 2}
-    assert count_at({"a": 1, "b": 2}, "a", "b", "c") == 3
+def test_rows_leave_out_what_is_not_one():
     assert rows_at({"a": [{"b": 1}, None]}, "a") == [{"b": 1}]
