@@ -41,7 +41,7 @@ SIDE_BY_SIDE, SEQUENTIAL = "side by side", "sequential"
 def names_in(identity: Mapping[str, object], key: str) -> list[str]:
     """Return an input of a series that lists names, or [] if the series has no such input."""
     names = identity.get(key)
-    return list(map(str, names)) if isinstance(names, list) else []
+    return list(map(str, names)) if isinstance(names, list | tuple) else []
 
 
 @dataclasses.dataclass(frozen=True)
