@@ -32,6 +32,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.loader import 
 from ansible_collections.warren.load.plugins.plugin_utils.results.plain_data import encode
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.fold import fold
+from ansible_collections.warren.load.tests.support.documents import document_with
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 from ansible_collections.warren.load.tests.support.results_rules import results_problems
 from ansible_collections.warren.load.tests.support.stored_runs import RELEASED, RELEASES, UNPACKED, leaves
@@ -160,7 +161,7 @@ def case_names(objectives, scenario, measurements=None):
         "findings": [],
     }
     names: dict[str, list[str]] = {}
-    for case in junit.document_cases(json.loads(encode(assemble(options)))):
+    for case in junit.document_cases(document_with(json.loads(encode(assemble(options))))):
         names.setdefault(case.classname, []).append(case.name)
     return names
 

@@ -14,6 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import re
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.leaks import kept_resources
 from ansible_collections.warren.load.plugins.plugin_utils.explain.findings.evidence import Evidence
 from ansible_collections.warren.load.plugins.plugin_utils.qualify.row_figures import kept_counts
+from ansible_collections.warren.load.tests.support.documents import document_with
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 from ansible_collections.warren.load.tests.support.process_measures import kept_metrics
 from ansible_collections.warren.load.tests.support.scorecards import Stored
@@ -51,7 +52,7 @@ def site(count):
 def test_a_pass_shows_the_counts_and_ignores_a_manager_with_a_worker():
     document = run(manager(), manager("manager-2", goroutines=20, hybrid=True))
     assert verdicts(document) == ["pass", "pass"]
-    assert kept_counts([document["measurements"]]) == "goroutines 35 to 35, files 17 to 17"
+    assert kept_counts([document_with(document)["measurements"]]) == "goroutines 35 to 35, files 17 to 17"
 
 
 def test_a_manager_without_a_metrics_page_is_judged_by_its_files():
@@ -59,7 +60,10 @@ def test_a_manager_without_a_metrics_page_is_judged_by_its_files():
     del follower["retained"]["goroutines"]
     document = run(manager(), follower)
     assert verdicts(document) == ["pass", "pass"]
-    assert kept_counts([document["measurements"]]) == "goroutines 35 to 35 (1 of 2 managers), files 17 to 17"
+    assert (
+        kept_counts([document_with(document)["measurements"]])
+        == "goroutines 35 to 35 (1 of 2 managers), files 17 to 17"
+    )
     assert verdicts(run(follower)) == ["not judged", "pass"]
 
 
@@ -117,7 +121,13 @@ def test_a_plain_load_test_does_not_judge_leaks():
     [
         (run(), "no manager was sampled"),
         (run(manager(goroutines=20, hybrid=True)), "embedded worker"),
-        (run(manager(goroutines=20), faults={"faults": [{"kind": "kill", "target": "manager-1", "start": 1.0, "end": 2.0}]}), "fault"),
+        (
+            run(
+                manager(goroutines=20),
+                faults={"faults": [{"kind": "kill", "target": "manager-1", "start": 1.0, "end": 2.0}]},
+            ),
+            "fault",
+        ),
         (run(manager(), manager("manager-2", restarts=1, retained={})), "manager-2 exited"),
         (run(manager(retained={})), "goroutines of manager-1"),
         (run(resources={"managers": [manager()], "interrupted": True}), "not every manager"),
