@@ -229,6 +229,7 @@ containers:
 """
 
 from ..module_utils.generator.phases import cluster_info
+from ..module_utils.generator.phases.arguments import FLAG
 from ..module_utils.generator.phases.runner import run_query
 
 WAIT_FOR = {"managers": {"type": "int"}, "leader": {"type": "bool", "default": True}, "ready_workers": {"type": "int"}}
@@ -240,7 +241,7 @@ def main() -> None:
         cluster_info.Options,
         may_pin=True,
         wait_for={"options": WAIT_FOR},
-        watch_claims={"type": "bool", "default": False},
+        watch_claims=FLAG,
     )
 
 

@@ -186,12 +186,12 @@ rpcs:
 """
 
 from ..module_utils.generator.phases import latency
-from ..module_utils.generator.phases.arguments import CALLS
+from ..module_utils.generator.phases.arguments import ARRIVALS, FLAG
 from ..module_utils.generator.phases.runner import run_phase
 
 
 def main() -> None:
-    run_phase("latency", latency.run, latency.Options, changing=("probes",), **CALLS)
+    run_phase("latency", latency.run, latency.Options, changing=("probes",), arrivals=ARRIVALS, watch_containers=FLAG)
 
 
 if __name__ == "__main__":

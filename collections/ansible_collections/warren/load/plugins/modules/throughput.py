@@ -152,12 +152,19 @@ rpcs:
 """
 
 from ..module_utils.generator.phases import throughput
-from ..module_utils.generator.phases.arguments import CALLS
+from ..module_utils.generator.phases.arguments import ARRIVALS, FLAG
 from ..module_utils.generator.phases.runner import run_phase
 
 
 def main() -> None:
-    run_phase("throughput", throughput.run, throughput.Options, changing=("probe_services",), **CALLS)
+    run_phase(
+        "throughput",
+        throughput.run,
+        throughput.Options,
+        changing=("probe_services",),
+        arrivals=ARRIVALS,
+        watch_containers=FLAG,
+    )
 
 
 if __name__ == "__main__":

@@ -19,6 +19,8 @@ if t.TYPE_CHECKING:
 Arguments = dict[str, dict[str, object]]
 PATH: dict[str, object] = {"type": "path"}
 NO_LOG: dict[str, object] = {"no_log": True}
+FLAG: dict[str, object] = {"type": "bool", "default": False}
+ARRIVALS: dict[str, object] = {"choices": list(KINDS)}
 CONNECTION: Arguments = {
     "managers": {
         "type": "list",
@@ -48,7 +50,6 @@ RUN: Arguments = {
     "limits": {"type": "dict"},
     "_masked": {"type": "str", "no_log": True},
 }
-CALLS: Arguments = {"arrivals": {"choices": list(KINDS)}, "watch_containers": {"type": "bool", "default": False}}
 
 
 def spec_of(kind: type[DataclassInstance], refinements: Mapping[str, Mapping[str, object]]) -> Arguments:

@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.engine impor
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reply_store import StoredReply
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import latency, throughput
-from ansible_collections.warren.load.plugins.module_utils.generator.phases.arguments import CALLS, RUN, spec_of
+from ansible_collections.warren.load.plugins.module_utils.generator.phases.arguments import RUN, spec_of
 from ansible_collections.warren.load.plugins.module_utils.generator.timing import sharing
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
 from ansible_collections.warren.load.plugins.plugin_utils.run.load import relay
@@ -188,7 +188,7 @@ def test_nobody_waits_for_a_step_that_has_ended(tmp_path):
 
 
 def test_the_module_takes_what_the_relay_hands_out():
-    assert {*relay.COMMON, *relay.TRUST} <= {*RUN, *spec_of(sharing.Options, CALLS)}
+    assert {*relay.COMMON, *relay.TRUST} <= {*RUN, *spec_of(sharing.Options, {})}
 
 
 def test_a_closed_loop_is_not_shared():
