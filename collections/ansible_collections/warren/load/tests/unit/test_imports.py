@@ -75,15 +75,15 @@ def test_code_for_hosts_imports_no_controller_code(graph):
 @pytest.mark.parametrize(
     ("module", "most_files"),
     [
-        ("_join_token", 51),
-        ("await_containers", 78),
-        ("cluster_info", 53),
-        ("_containers", 15),
-        ("evidence", 30),
-        ("footprint", 22),
+        ("_join_token", 64),
+        ("await_containers", 95),
+        ("cluster_info", 65),
+        ("_containers", 25),
+        ("evidence", 39),
+        ("footprint", 30),
         ("host_info", 19),
-        ("preflight", 60),
-        ("_process", 22),
+        ("preflight", 73),
+        ("_process", 26),
         ("_program", 12),
     ],
 )

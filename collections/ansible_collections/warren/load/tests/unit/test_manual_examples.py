@@ -56,12 +56,12 @@ def test_a_median_on_a_busy_host(value, verdict):
 
 
 def test_a_steady_wait_excuses_no_tail():
-    assert BUSY.tail_wait_fraction((1, 59), [{"start": 20, "end": 21}]) == pytest.approx(0, abs=1e-9)
+    assert BUSY.tail_wait_fraction((1, 59), [cpu_waits.SlowPeriod(20, 21)]) == pytest.approx(0, abs=1e-9)
 
 
 def test_the_scheduler_on_a_busy_host():
     waited = {
-        "scheduler": {"rows": [{"duration": 1.5}]},
+        "scheduler": {"rows": [{"t": 0, "duration": 1.5}]},
         "overall_scheduling_latency": {"p99": {"value": 12, "unit": "s"}},
     }
     found = on_a_busy_host({"await": waited, "latency": {"response_time": {"max": {"value": 1000}}}})

@@ -18,6 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.judge.measurement_path
 from ansible_collections.warren.load.plugins.module_utils.records.shapes import Each
 from ansible_collections.warren.load.plugins.plugin_utils.report.sections import sections
 from ansible_collections.warren.load.tests.support.documented import COLLECTION, DOCS
+from ansible_collections.warren.load.tests.support.documents import document_with
 
 GOLDEN = COLLECTION / "tests/unit/plugins/plugin_utils/golden/runs"
 
@@ -47,7 +48,7 @@ def read_runs():
 
 
 def test_every_label_is_printed(definitions, runs):
-    printed = {fact.name for run in runs for section in sections(run) for fact in section.facts}
+    printed = {fact.name for run in runs for section in sections(document_with(run)) for fact in section.facts}
     # Not every scenario has a golden run.
     for package in ("report", "results", "measure", "phases"):
         for file in (COLLECTION / "plugins/plugin_utils" / package).rglob("*.py"):

@@ -15,8 +15,8 @@ import time
 import typing as t
 from collections import Counter, defaultdict
 
+from ..records.call_counts import CallCounts, Timeout
 from ..records.record import ABSENT
-from ..records.step import CallCounts, Timeout
 from .errors import (
     FROM_HANDLER,
     REFUSAL,

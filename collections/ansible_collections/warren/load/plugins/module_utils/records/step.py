@@ -9,31 +9,10 @@ import typing as t
 from collections.abc import Mapping, Sequence
 
 from .audit import StepAudit
-from .figures import Text, Whole
+from .call_counts import CallCounts
+from .figures import Text
 from .record import ABSENT, Record
 from .run_containers import Reported, Retirement, RunContainers, Unreported
-
-
-class Timeout(Record):
-    """A call that hung or timed out although the leader stayed. Times are Unix times."""
-
-    error: str
-    sent: float
-    failed: float
-
-
-class CallCounts(Record):
-    """The latencies and error counts of one RPC's calls. Errors are counted by their message."""
-
-    answered: Mapping[str, int] = ABSENT  # the latency histogram of the successful calls
-    failed: Mapping[str, int] = ABSENT
-    # Warren's fault: permanent errors, and calls that hung on every retry. Errors that a phase reports are left out.
-    refused: Mapping[str, int] = ABSENT
-    from_handler: t.Optional[Mapping[str, int]] = ABSENT  # Warren's fault unless the cluster was disturbed
-    timeouts: Sequence[Timeout] = ABSENT  # Warren's fault unless the cluster was overloaded
-    wrong: Mapping[str, int] = ABSENT  # the incorrect replies, by what was wrong
-    revived: Whole = ABSENT  # the retired records that were gone from one reply and back in a later one
-    checks: CallCounts = ABSENT  # the same for the calls of checks, if any of their failures may be Warren's fault
 
 
 class FoundInContainerd(Record):

@@ -18,11 +18,11 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from ...api.call_times import bucket_to_ms
+from ...records.call_counts import CallCounts
 from ...records.measurements.resources import HollowStats
 from ...records.record import ABSENT
 from ...records.run_names import node_prefix
 from ...records.shapes import load
-from ...records.step import CallCounts
 from ...text.units import pluralize
 
 if t.TYPE_CHECKING:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Mapping, Sequence
 
+from ..call_counts import CallCounts
 from ..figures import (
     Bytes,
     CallCount,
@@ -32,7 +33,6 @@ from ..figures import (
 )
 from ..record import ABSENT, Record
 from ..shapes import Doc, Unit
-from ..step import CallCounts
 from ..unreadable import Unreadable
 from .processes import CountRate, KilobytesFigure, MemoryRate, PeakPhase, ProcessRow, SamplerRow
 

@@ -11,9 +11,10 @@ from collections.abc import Iterable, Mapping, Sequence
 from ....module_utils.api.call_times import bucket_to_ms
 from ....module_utils.api.errors import is_from_handler
 from ....module_utils.api.schema import METHODS
+from ....module_utils.records.call_counts import CallCounts, Timeout
 from ....module_utils.records.figures import Figure
 from ....module_utils.records.measurements.calls import RpcRow, RpcTotals, Wait
-from ....module_utils.records.step import CallCounts, StepRecord, Timeout
+from ....module_utils.records.step import StepRecord
 from ....module_utils.stats.quantiles import nearest_rank
 from ....module_utils.stats.summaries import PERCENTILES, has_enough_samples
 
