@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 
 from ..records.figures import Real
 from ..records.measurements.checks import JudgedSideEffects
+from ..records.measurements.services import is_multiplied
 from ..records.measurements.tree import Measurements
 from ..records.record import ABSENT, Record
 from ..records.shapes import load
@@ -314,8 +315,7 @@ def surplus(run: Measurements) -> int:
 
 
 def load_was_multiplied(case: CauseCase) -> bool:
-    """Return whether Warren's surplus containers at least doubled the load."""
-    return 0 < (case.measurements.await_.expected or 0) <= surplus(case.measurements)
+    return is_multiplied(case.measurements.await_.expected or 0, surplus(case.measurements))
 
 
 def heartbeats_were_late(case: CauseCase) -> bool:

@@ -72,7 +72,9 @@ def named_causes(rows: Sequence[Judgement], findings: Sequence[Finding], documen
             elif cause_evidence.objective_id(row) in finding.explains:
                 yield finding
 
-    if cause_table.SYMPTOM not in table.miss(rows[0]).traits:
+    main = table.case(rows[0])
+    is_surplus = main.miss.name == "containers-stable" and cause_evidence.load_was_multiplied(main)
+    if cause_table.SYMPTOM not in main.miss.traits or is_surplus:  # it is a cause itself
         return []
     if certain := [finding for row in rows for finding in explanations(row, STATED_ERROR)]:
         return [finding for finding in findings if finding in certain]

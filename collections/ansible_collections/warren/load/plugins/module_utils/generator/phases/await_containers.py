@@ -18,7 +18,7 @@ from ...records import defaults, journal
 from ...records.container_ids import ServiceLogs
 from ...records.events import Capped, Created, CreateSent, Event, WorkersReady
 from ...records.figures import Spread
-from ...records.measurements.services import AwaitResult, IgnoredReports, Scheduler, TimelineRow
+from ...records.measurements.services import AwaitResult, IgnoredReports, Scheduler, TimelineRow, is_multiplied
 from ...records.record import NULL
 from ...records.run_names import index_of, run_id_of
 from ...stats.summaries import censored, number, summary
@@ -392,6 +392,11 @@ class _Wait:
         self._changes.take_nodes(nodes)
         return nodes
 
+    @property
+    def is_multiplied(self) -> bool:
+        wanted = sum(demand.replicas for demand in self.demands.values())
+        return is_multiplied(wanted, sum(map(self._changes.may_run, self.tracker.records.values())) - wanted)
+
     def repeat_progress(self) -> None:
         self._reporter.progress(self.tracker.running, self.expected, "containers", self._progress_text, now=True)
 
@@ -474,7 +479,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> AwaitRe
     reporter.samples(COLUMNS, times.rows)
     measured = _measurements(wait, times, nodes, options, capped=initial.capped)
     probes = ProbeServices(cluster, options, reporter)
-    probed = await probes.finish() if wait.settled and not wait.awaited.lost else None
+    # Probes would time another load than the planned one, and wait for minutes behind one that keeps growing.
+    is_as_planned = wait.settled and not wait.awaited.lost and not wait.is_multiplied
+    probed = await probes.finish() if is_as_planned else None
     measured.probes = probed or NULL
     await profile_probes_if_slow(probes, probed, reporter)
     wait.repeat_progress()  # the last line is not about the probes

@@ -163,6 +163,11 @@ class AwaitResult(Record):
     scheduler: Scheduler = ABSENT
 
 
+def is_multiplied(wanted: int, surplus: int) -> bool:
+    """Return whether Warren's surplus containers make the load so much larger that they explain an overload."""
+    return 0 < wanted <= 2 * surplus
+
+
 class Fates(Record):
     """What became of the container records of deleted services. generator/removal/leftovers.py defines each fate."""
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import asyncio
 import time
+from unittest import mock
 
 import pytest
 
@@ -120,3 +121,16 @@ def test_a_step_stops_with_the_reason_that_the_controller_gives(tmp_path):
     with Reporter(tmp_path, "await", DEADLINE) as reporter:
         asyncio.run(step(reporter))
         assert reporter.stopped() == "worker-1 had ended"
+
+
+@pytest.mark.parametrize(("containers", "probed"), [(4, True), (5, True), (6, False)])
+def test_no_probe_waits_behind_a_load_that_warren_multiplies(run_phase, cluster, monkeypatch, containers, probed):
+    finish = mock.AsyncMock(return_value=None)
+    monkeypatch.setattr(await_containers.ProbeServices, "finish", finish)
+    run_phase(create, create.Options(RUN_ID, 1, 4, "image"))
+    (service,) = cluster.services.values()
+    for _container in range(containers):
+        cluster.add_container(service)
+    options = await_containers.Options(RUN_ID, probes=1, probe_image="image")
+    measured = run_phase(await_containers, options, DEADLINE).measurements
+    assert (measured.settled, finish.called) == (True, probed)
