@@ -101,7 +101,7 @@ def tree_at(tree: object, path: str = "") -> dict[str, object]:
     return node if isinstance(node, dict) else {}
 
 
-def list_at(tree: object, path: str = "") -> list[object]:
+def _list_at(tree: object, path: str = "") -> list[object]:
     """Return the list at a path, or an empty one."""
     node = lookup(tree, path) if path else tree
     return list(node) if isinstance(node, (list, tuple)) else []
@@ -109,12 +109,12 @@ def list_at(tree: object, path: str = "") -> list[object]:
 
 def rows_at(tree: object, path: str = "") -> list[dict[str, object]]:
     """Return the dictionaries in the list at a path."""
-    return [row for row in list_at(tree, path) if isinstance(row, dict)]
+    return [row for row in _list_at(tree, path) if isinstance(row, dict)]
 
 
 def texts_at(tree: object, path: str = "") -> list[str]:
     """Return the entries of the list at a path, as strings."""
-    return [str(entry) for entry in list_at(tree, path)]
+    return [str(entry) for entry in _list_at(tree, path)]
 
 
 def text_at(tree: object, path: str) -> str:

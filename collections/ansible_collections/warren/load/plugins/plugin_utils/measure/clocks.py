@@ -18,7 +18,7 @@ from collections.abc import Iterable, Mapping
 from ...module_utils.records.measurement import Value, read
 from ...module_utils.records.sampling import HostReply
 from ...module_utils.records.shapes import load
-from ..results.model import Environment, Measurements
+from ..results.model import Environment
 
 Row = Mapping[str, object]
 
@@ -93,7 +93,7 @@ class Clocks:
         """Return a host's time for a time on the generator's clock."""
         return None if moment is None else moment + self.offsets.get(host, Offset()).correction
 
-    def convert(self, result: Row) -> Measurements:
+    def convert(self, result: Row) -> dict[str, object]:
         """Return a module's result from the host ``item.host``, with its times on the generator's clock.
 
         Its rows record the ``clock_correction``, because the files that they describe keep the host's times.

@@ -13,13 +13,10 @@ import typing as t
 from ...module_utils.judge.model import Conclusion, Judgement
 from ...module_utils.records.audit import RunAudit
 from ...module_utils.records.figures import Figure, Megabytes
-from ...module_utils.records.measurements import tree
 from ...module_utils.records.measurements.services import CleanupResult
+from ...module_utils.records.measurements.tree import Measurements
 from ...module_utils.records.shapes import Doc
 from .history_entries import ExampleHistory
-
-Measurements = dict[str, object]
-"""A tree of measurements, whose keys depend on the phases. Read it with the functions in measurement.py."""
 
 
 class PhaseRow(t.TypedDict):
@@ -327,7 +324,7 @@ class Results(t.TypedDict):
     environment: Environment
     plan: PlanData
     measurements: t.Annotated[
-        tree.Measurements,
+        Measurements,
         Doc(
             "One key for each phase, as documented by the phase's module. The key steps has the measurements of single "
             "steps, by step id. An object with the key value is a measured number, and one with p50 and p99 is a "
@@ -372,7 +369,7 @@ class Results(t.TypedDict):
 class Outcome(t.TypedDict):
     """The combined results of all steps of a run, ready to be judged and reported."""
 
-    measurements: tree.Measurements
+    measurements: Measurements
     audit: RunAudit
     phases: list[PhaseRow]
     problems: list[str]
