@@ -107,6 +107,7 @@ measurements:
       expected containers that were not placed or did not run, and C(missing) gives the reasons, if known.
     - C(unplaced_for) is for how many seconds replicas had lacked a record when the phase ended, while a manager
       answered and a worker was ready.
+    - C(stray) counts the containers on a node that ListNodes never listed. It is present only if there are any.
     - C(ignored_reports) counts the C(containers) that hollow workers had reported as running, and that Warren still
       listed as pending C(seconds) later. It is null unless the module gave up for that reason.
     - C(ever_running) counts the expected containers that were seen running. C(failed_starts) counts by node those that

@@ -19,7 +19,7 @@ from ...records.container_ids import ServiceLogs
 from ...records.events import Capped, Created, CreateSent, Event, WorkersReady
 from ...records.figures import Spread
 from ...records.measurements.services import AwaitResult, IgnoredReports, Scheduler, TimelineRow, is_multiplied
-from ...records.record import NULL
+from ...records.record import ABSENT, NULL
 from ...records.run_names import index_of, run_id_of
 from ...stats.summaries import censored, number, summary
 from ...text.failure_reasons import generalise
@@ -531,6 +531,7 @@ def _measurements(
         unscheduled=times.unscheduled,
         unplaced_for=wait.unplaced.seconds,
         not_running=times.not_running,
+        stray=len(wait.strays.ids) or ABSENT,
         ignored_reports=IgnoredReports(containers=ignored.containers, seconds=ignored.seconds) if ignored else NULL,
     )
     timings = AwaitResult(

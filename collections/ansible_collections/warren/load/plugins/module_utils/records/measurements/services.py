@@ -133,6 +133,7 @@ class AwaitResult(Record):
     unplaced_for: Seconds = ABSENT
     not_running: ContainerCount = ABSENT
     ignored_reports: IgnoredReports = ABSENT
+    stray: t.Annotated[ContainerCount, Doc("Present if containers were on a node that never existed.")] = ABSENT
     ever_running: ContainerCount = ABSENT
     failed_starts: t.Annotated[Counts, Doc("The containers that ended without running, by node.")] = ABSENT
     start_errors: Counts = ABSENT

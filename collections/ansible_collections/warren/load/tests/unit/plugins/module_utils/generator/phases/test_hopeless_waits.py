@@ -87,6 +87,7 @@ def test_a_node_that_never_existed_is_the_stated_cause_and_no_placement(run_phas
     cluster.add_container(service, state="pending", node="localhost")
     ran = run_phase(await_containers, await_containers.Options(RUN_ID), DEADLINE)
     assert (ran.measurements["missing"], ran.measurements["placement"]) == ([f"{NEVER_LISTED}."], {})
+    assert ran.measurements["stray"] == 1
     events = list(journal.read(ran.reporter.journal.path))
     assert defect_signs.first_placement(events, cluster.nodes, {}).placement.containers == 0
 

@@ -225,3 +225,8 @@ def test_a_busy_host_excuses_replacements_but_no_surplus(ended, verdict):
     changes = {"containers_changed": 200, "containers_extra": 200, "containers_ended": ended}
     found = judged({"await": STUCK, "invariants": changes}, {"managers": [process("one", 100, 200)]})
     assert found["containers-stable"]["verdict"] == verdict
+
+
+def test_a_busy_host_does_not_excuse_containers_on_a_node_that_never_existed():
+    found = judged({"await": STUCK | {"stray": 150}}, {"managers": [process("one", 100, 200)]})
+    assert found["containers-running"]["verdict"] == "fail"
