@@ -187,6 +187,8 @@ def _warnings(findings: t.Sequence[Finding], reported: t.Sequence[Problem]) -> l
 
 def _brief_value(entry: Judgement, document: Results) -> str:
     text, whole_value = wording.value_text(entry), round(entry.get("value") or 0)
+    if causes.family(entry) == "capacity" and entry.get("value") == 0 and entry.get("high") != 0:  # nothing held
+        return f"≤ {high:.0f}" if (high := entry.get("high")) else "–"
     if entry["id"] == "capacity-found":
         return capacity.held_text(document["measurements"]) or text
     if causes.family(entry) == "capacity" and whole_value:

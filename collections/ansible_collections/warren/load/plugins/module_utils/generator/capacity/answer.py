@@ -13,7 +13,7 @@ from ...api.errors import TIMEOUT, facts_of
 from ...judge.blame import Fact, failed_size, holding, is_of_test_bed
 from ...records.figures import Figure
 from ...records.measurements.capacity import CapacityResult, Growth, Prediction, SizeFailure, SizeRow, Trial
-from ...records.record import NULL
+from ...records.record import ABSENT, NULL
 from ...stats.growth import MIN_SIZES, GrowthCurve
 from ...stats.starvation import is_starved
 from ...stats.summaries import number
@@ -212,7 +212,10 @@ def _capacity(name: str, search: CapacityResult) -> Figure:
         return capacity | Figure(unjudged="global services are judged by their containers")
     if held_row and held_row.per_node and name == "containers":
         setting = TARGETS["services"].setting  # a global service has no replicas to raise
-    return capacity | Figure(capped=setting) if held_row else Figure(value=None, unit=name)
+    if held_row:
+        return capacity | Figure(capped=setting)
+    is_bounded = search.bracket.value is not None  # the searched dimension then gives the verdict
+    return Figure(value=None, unit=name, unjudged="no size held" if is_bounded else ABSENT)
 
 
 def _bracket(search: CapacityResult, unit: str, count_of: Callable[[SizeRow], int]) -> Figure:

@@ -62,8 +62,10 @@ def test_each_size_below_an_overload_gets_a_new_cluster(tmp_path, dimension):
 
 @pytest.mark.parametrize("settings", [{"keep": True}, {"facts": {"cluster": {"kept_nodes": ["manager-1"]}}}])
 def test_a_cluster_that_stays_is_not_replaced(tmp_path, settings):
-    tasks = searching(tmp_path, **settings)
+    tasks = searching(tmp_path, limit=10, sizes=(1000, 500), **settings)
     assert found(tasks)["holds"] is None
+    judgement = tasks.host.results["judgement"]
+    assert (judgement["verdict"], judgement["green"]) == ("inconclusive", False)
     assert not tasks.host.called("capacity")[0]["_stop_at_failure"]
     assert not tasks.host.called("_run_again")
 
