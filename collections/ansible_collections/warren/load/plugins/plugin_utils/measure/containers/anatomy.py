@@ -16,7 +16,7 @@ import typing as t
 
 from ....module_utils.api.timers import HEARTBEAT, WORKER_POLL
 from ....module_utils.records.measurements.tree import Measurements
-from ...results.model import AnatomyRow, Environment, RunDescription
+from ...results.model import AnatomyRow, Environment
 from ..clocks import Clocks
 from ..rounds import in_rounds
 
@@ -34,7 +34,7 @@ MEANING = {
 }
 
 
-def anatomy(measurements: Measurements, run: RunDescription, environment: Environment) -> list[AnatomyRow]:
+def anatomy(measurements: Measurements, marks: t.Collection[str], environment: Environment) -> list[AnatomyRow]:
     """Return the mean duration in seconds of each stage between a create call and a running container.
 
     Return [] if the run never waited for its containers, or did so in several rounds.
@@ -51,7 +51,7 @@ def anatomy(measurements: Measurements, run: RunDescription, environment: Enviro
     clock_factor = environment.get("clock_factor") or 1.0
     scheduler_period = measurements.latency.probes.scheduler_period.value
     to_process = measurements.containers.create_to_process.mean.value
-    hollow = "hollow" in run.get("marks", ()) and to_process is None  # hollow workers start no process
+    hollow = "hollow" in marks and to_process is None  # hollow workers start no process
     timers = {
         "scheduler tick": scheduler_period or 0.0,
         **({"worker poll": WORKER_POLL / clock_factor, "heartbeat": HEARTBEAT / clock_factor} if hollow else {}),

@@ -446,7 +446,7 @@ def _excused_steps(service: ServiceRow, run: RunContainers) -> list[Step]:
     return [step for since, until in periods if since < math.inf for step in ((since, 1), (until, -1))]
 
 
-def _changes(totals: list[Step]) -> list[Step]:
+def _changes(totals: t.Sequence[Step]) -> list[Step]:
     """Convert running totals into timed changes."""
     return [(at, count - before) for (_at, before), (at, count) in pairwise([(0.0, 0), *sorted(totals)])]
 

@@ -99,7 +99,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN, journal: 
     measurements = outcome["measurements"]
     samplers = shapes.load(list[SamplerResult], options.get("_samplers") or [])
     histories_by_id = _histories(judgement["objectives"], measurements, journal, samplers)
-    steps = anatomy(measurements, shapes.load(RunDescription, run), options["environment"])
+    steps = anatomy(measurements, options["marks"], options["environment"])
     events = timeline(measurements, started, Clocks.of_environment(options["environment"]))
     unmasked = {
         "schema": SCHEMA,

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 from ansible_collections.warren.load.plugins.plugin_utils.measure.containers.anatomy import STEPS, anatomy
 from ansible_collections.warren.load.tests.support.json_arguments import taking_json
 
-HOLLOW = {"marks": ["simulator", "hollow"]}
+HOLLOW = ["simulator", "hollow"]
 
 
 def measured(process=None, total=7.0, **waited):
