@@ -100,7 +100,7 @@ class _Lifecycles:
     async def _begin(self, script: Script) -> None:
         self.names[script.number] = new_canary_name(self._run_id)
         record = await self._write(script, CREATE)
-        self.counts.update(creates=1, missed=record is None)
+        self.counts.update(creates=1, missed=int(record is None))
 
     async def _change(self, script: Script) -> None:
         for change in script.changes:

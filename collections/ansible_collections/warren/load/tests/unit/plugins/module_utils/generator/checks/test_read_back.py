@@ -607,3 +607,8 @@ def test_a_long_list_waits_for_a_slow_manager_or_is_no_evidence(clean_up, monkey
     monkeypatch.setattr(replicated_warren, "COMMIT", commit)
     found = clean_up(Managers(), _read_back=300, _long_list=True, discard=True)[0]["read_back"]
     assert (found["listed"], found["lives"] > 0) == (listed, listed == 300)
+
+
+def test_a_single_canary_is_counted_in_numbers(clean_up):
+    found, _problems = clean_up(Managers(), _read_back=1)
+    assert [repr(found["read_back"][name]) for name in ("creates", "missed")] == ["1", "0"]
