@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import functools
 import json
 
 import pytest
@@ -19,6 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.series import record
 from ansible_collections.warren.load.plugins.plugin_utils.series import round_runner as rounds_module
 from ansible_collections.warren.load.plugins.plugin_utils.series.large_rounds import SIZES
 from ansible_collections.warren.load.plugins.plugin_utils.series.side_by_side import has_pending_rounds
+from ansible_collections.warren.load.tests.support.documents import document_with
 from ansible_collections.warren.load.tests.support.rounds import Comparison, replayed
 
 pytestmark = pytest.mark.slow
@@ -29,7 +31,8 @@ SMALL = 2
 @pytest.fixture(autouse=True)
 def _quick_rounds(monkeypatch):
     """Leave out what test_rounds.py covers and every round would repeat."""
-    monkeypatch.setattr(sets, "load", lambda path: json.loads(path.read_bytes()))
+    load = functools.cache(lambda content: document_with(json.loads(content)))
+    monkeypatch.setattr(sets, "load", lambda path: load(path.read_bytes()))
     monkeypatch.setattr(reports, "files", lambda *_arguments, **_options: {})
     monkeypatch.setattr(record, "MIN_ROUNDS", SMALL)
     monkeypatch.setattr(record, "MAX_ROUNDS", SMALL)
