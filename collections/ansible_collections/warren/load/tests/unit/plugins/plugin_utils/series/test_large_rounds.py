@@ -295,7 +295,7 @@ def test_a_relapse_that_only_a_large_cluster_shows_is_red(compare):
     for path in comparison.series.folder.rglob("results.json"):
         state = "seen" if path.match("large/*/new/*/*") else "absent"
         document = json.loads(path.read_bytes())
-        document["measurements"]["defects"] = {"placement": {"state": state}}
+        document["measurements"]["defects"] = {"placement": {"state": state, "note": ""}}
         path.write_text(json.dumps(document))
     report = finish(comparison)
     assert (report.verdict, report.summary["defects"][0]["verdict"]) == ("fails", "relapsed")

@@ -16,6 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.paths import COLLECTIO
 from ansible_collections.warren.load.plugins.plugin_utils.results.results_error import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.series.driver import StoppedError
 from ansible_collections.warren.load.plugins.plugin_utils.series.request import SideProgram
+from ansible_collections.warren.load.plugins.plugin_utils.series.round_host import install_libraries
 from ansible_collections.warren.load.plugins.plugin_utils.series.round_runner import TRACES, RoundBatch
 from ansible_collections.warren.load.tests.support.rounds import Comparison, replayed
 
@@ -199,7 +200,8 @@ def test_a_program_that_cannot_be_installed_is_named_by_its_option(tmp_path, mes
 
 def test_a_given_python_needs_no_libraries(tmp_path):
     comparison = Comparison(tmp_path, None, {"generator_python": "/my/python"})
-    assert (comparison.host._install_libraries(), comparison.calls) == ("/my/python", [])
+    host = comparison.host
+    assert (install_libraries(host._call, host._cluster, host._context), comparison.calls) == ("/my/python", [])
 
 
 def test_a_failed_round_of_traces_does_not_fail_the_comparison(tmp_path):
