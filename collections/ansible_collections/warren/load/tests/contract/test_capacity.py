@@ -57,7 +57,7 @@ def test_a_failed_size_is_followed_by_a_recovery(tmp_path, monkeypatch):
         found = search(world, fleet, tmp_path, changes=UNTIMED, seconds=1.0, **sizes)
     expected = [(7, False, []), (10, False, ["heartbeats"]), (7, True, []), (8, False, []), (9, False, ["heartbeats"])]
     assert tried(found) == expected
-    assert (found["holds"], found["fails_at"]) == (8, 10)  # 9 missed after the overload
+    assert found["summary"].endswith("; 9 missed after that overload, which is inconclusive")
     assert found["evidence"][0].startswith("the heartbeat of worker-1 took longer than its deadline")
 
 
