@@ -21,10 +21,10 @@ sys.path.insert(0, str(ROOT / "collections"))
 
 from setting_files import description, values_sentence
 
-from ansible_collections.warren.load.plugins.module_utils.judge.measurement_paths import Group, nameable
-from ansible_collections.warren.load.plugins.module_utils.records.shapes import Each, Items, Leaf, Shape
 from ansible_collections.warren.load.plugins.module_utils.judge.cause_table import CAUSES
 from ansible_collections.warren.load.plugins.module_utils.judge.limits import limit_text
+from ansible_collections.warren.load.plugins.module_utils.judge.measurement_paths import Group, nameable
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import Each, Items, Leaf, Shape
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import (
     NUMBER_LIMIT,
     PREFIX,
