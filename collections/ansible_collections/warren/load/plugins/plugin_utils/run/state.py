@@ -20,6 +20,7 @@ from urllib.parse import quote, unquote
 from ansible import constants
 
 from ...module_utils.files import write_whole
+from ...module_utils.judge.model import Judgement
 from ...module_utils.node.symptoms import Symptom
 from ...module_utils.records.host_report import HostReport
 from ...module_utils.records.measurements.start import StartCrashRow
@@ -273,6 +274,7 @@ class RunState:
     nodes_down = StoredValue[list[str]](Lifetime.LOAD, [])  # those that Warren has listed as down in any step
     lost_hosts = StoredValue[list[LostHost]](Lifetime.LOAD, [])
     profiles = StoredValue[Result](Lifetime.LOAD, {})
+    further_misses = StoredValue[list[Judgement]](Lifetime.LOAD, [])  # of the runs on new clusters
     judgement = StoredValue[RunJudgement | None](Lifetime.LOAD, None)  # for the JUnit callback
     report = StoredValue[Result](Lifetime.LOAD, {})
     logs_to_keep = StoredValue[dict[str, list[MonitoredProcess]]](Lifetime.LOAD, {})  # by host

@@ -68,7 +68,8 @@ def report_logs(run: Run, host: StageHost) -> None:
 def _judge(run: Run, collected: CollectedMeasurements, environment: Environment) -> Ruling:
     """Judge the run. If that fails, the ruling says why, so that the measurements are still written."""
     plan, recorded = run.state.plan, collected.recorded
-    case = Case(recorded, setup=Setup(environment, run.marks, run.settings["judged_fixed"]))
+    setup = Setup(environment, run.marks, run.settings["judged_fixed"])
+    case = Case(recorded, setup=setup, further_misses=run.state.further_misses)
     if not (plan or "start" in recorded.start_up):
         return judge(case)
     try:

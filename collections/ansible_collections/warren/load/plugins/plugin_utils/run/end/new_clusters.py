@@ -15,6 +15,7 @@ from ....module_utils.generator.capacity.answer import following_size, out_of_bu
 from ....module_utils.generator.capacity.search import format_load_size
 from ....module_utils.generator.checks.reply_checks import merge_summaries
 from ....module_utils.judge import causes
+from ....module_utils.judge.cause_evidence import objective_id
 from ....module_utils.records.measurements.capacity import CapacityResult
 from ...ansible_glue.command_line import FROM_PARENT
 from ...display.wording import display_path
@@ -30,6 +31,7 @@ from .verdict import judge_again
 
 FOLDER = "new-clusters"  # in the run's folder, with a results folder for each size
 PHASE = "new-cluster"
+RUN_FAILED = "the run on a new cluster failed"
 
 
 def continue_search(run: Run, host: StageHost) -> bool:
@@ -48,7 +50,7 @@ def continue_search(run: Run, host: StageHost) -> bool:
             _try_size(run, host, search, size, run.settings["capacity_budget"] - (time.monotonic() - began))
     except (StageError, ResultsError) as error:
         run.fail(PHASE, str(error))
-        search.ended = "the run on a new cluster failed"
+        search.ended = RUN_FAILED
     search.duration = time.monotonic() - began
     run.state.records[key] |= {"measurements": search}
     return True
@@ -78,13 +80,25 @@ def _try_size(run: Run, host: StageHost, search: CapacityResult, size: int, seco
         host.say(f"{Capacity.name:<10} {name}: {outcome_text(row)}")
     else:
         search.ended = f"{name} could not be measured: {tried.ended or 'the workers cannot hold it'}"
-    if trouble := _other_trouble(results, has_held=bool(row and not row.failures)):
-        raise StageError(f"With {name}: {trouble}. See {display_path(home / run_ids[-1])}.")
+    _take_over_trouble(run, results, search, f"with {name}", display_path(home / run_ids[-1]))
 
 
-def _other_trouble(results: Results, *, has_held: bool) -> str:
-    """Return why the run of one size is red, apart from the objectives on capacity, which are those of the search."""
+def _take_over_trouble(run: Run, results: Results, search: CapacityResult, size_text: str, folder: str) -> None:
+    """End the search if the run of one size is red, apart from the objectives on capacity, which are the search's.
+
+    Its misses become those of the search. Raises StageError if it is red without a miss.
+    """
     on_capacity = [row["id"] for row in results["judgement"]["objectives"] if causes.family(row) == "capacity"]
     judgement = judge_again(results, on_capacity, ())
+    has_held = any(not row.failures for row in results["measurements"].capacity.sizes)
     lacks_only_calls = judgement["verdict"] == "not judged" and not has_held  # a size can fail before any is timed
-    return "" if judgement["green"] or lacks_only_calls else judgement["reason"]
+    if judgement["green"] or lacks_only_calls:
+        return
+    misses = [row for row in judgement["objectives"] if row["verdict"] == "fail"]
+    if not misses:
+        raise StageError(f"The run {size_text} failed: {judgement['reason']}. See {folder}.")
+    for row in misses:
+        row["objective"], row["id"] = objective_id(row), f"{row['id']}-{PHASE}"
+        row["note"] = f"this happened {size_text}, whose report is in {folder}"
+    run.state.further_misses = misses
+    search.ended = RUN_FAILED

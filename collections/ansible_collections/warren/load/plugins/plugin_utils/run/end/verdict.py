@@ -40,6 +40,8 @@ class Case:
     owed: Sequence[Owed] = ()
     setup: Setup | None = None
     """None for stored results, which keep the known defects that their release found."""
+    further_misses: Sequence[Judgement] = ()
+    """Those of other runs that this one started."""
     why_unjudged: str = ""
     """Why there are no objectives, if that is known."""
     excused_misses: Collection[str] = ()
@@ -66,7 +68,7 @@ def judge(case: Case) -> Ruling:
         judgements = enforce(case.owed, judgements, outcome["measurements"]) if judgements else []
         judgements += _defects_listed_as_fixed(outcome["measurements"], case.setup, judgements)
 
-    judgements = [row for row in judgements if row["id"] not in case.excused_misses]
+    judgements = [row for row in (*judgements, *case.further_misses) if row["id"] not in case.excused_misses]
     errors = [name for name in _unexplained_phases(outcome, judgements) if name not in case.excused_phases]
 
     why_unjudged = case.why_unjudged or ("" if errors else "the run ended before its objectives could be judged")

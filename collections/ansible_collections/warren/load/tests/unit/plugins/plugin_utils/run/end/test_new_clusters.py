@@ -8,6 +8,8 @@ import json
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.ansible_glue.command_line import FROM_PARENT
+from ansible_collections.warren.load.plugins.plugin_utils.explain.families.findings import find
+from ansible_collections.warren.load.plugins.plugin_utils.report.problems import problems
 from ansible_collections.warren.load.plugins.plugin_utils.results.run_folders import run_folder
 from ansible_collections.warren.load.tests.support.decisions import trial
 from ansible_collections.warren.load.tests.support.runs import RUN_ID, Tasks, make_run
@@ -93,3 +95,15 @@ def test_trouble_on_a_new_cluster_is_not_green(tmp_path, answers, words):
     assert found(tasks)["holds"] == 550
     assert words in tasks.run().first_error
     assert not tasks.host.results["judgement"]["green"]
+
+
+def test_a_miss_on_a_new_cluster_fails_the_build_and_names_its_run(tmp_path):
+    tasks = searching(tmp_path, sizes=(550, 1000))
+    leftovers = {"duration": 1.0, "services_left": 3, "containers_left": 0}
+    tasks.host.answers["of new clusters"] = {"cleanup": {"measurements": leftovers}}
+    assert found(tasks)["ended"] == "the run on a new cluster failed"
+    document = tasks.host.results
+    assert (document["judgement"]["verdict"], tasks.run().errors) == ("fail", [])
+    (problem,) = problems(document, find(document))
+    assert problem.title == "The cleanup left 3 records on the cluster."
+    assert "new-clusters/740" in " ".join(problem.evidence)
