@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Callable
 
+from ..display.bugs import BUGS, bug_message
 from ..phases import TASKS
 from ..phases.step import Step
 from ..results.redaction import collect_secrets
@@ -184,6 +185,11 @@ def run_stage(stage: str, run: Run, host: StageHost, name: str = "") -> Result:
         if stage in UNRESCUED:
             return {}
         raise StageError(abort.message(run)) from error
+    except BUGS as error:
+        if stage not in UNRESCUED:
+            raise
+        run.fail("resources" if stage == "collect" else stage, bug_message(error))
+        return {}
 
 
 def _dispatch(stage: str, run: Run, host: StageHost, name: str) -> Result:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import functools
 import json
+from collections.abc import Collection
 from pathlib import Path
 
 from ....module_utils.records.measurements.profiles import ProfileReport
@@ -41,8 +42,9 @@ cached = functools.cached_property
 class CollectedMeasurements:
     """A snapshot of what a run has measured. Values are cached, so create a new one after the state has changed."""
 
-    def __init__(self, run: Run) -> None:
-        self._run, self._state = run, run.state
+    def __init__(self, run: Run, left_out: Collection[str] = ()) -> None:
+        """``left_out`` has the keys of the ``results`` that cannot be used."""
+        self._run, self._state, self._left_out = run, run.state, left_out
 
     @cached
     def reporting_hosts(self) -> list[str]:
@@ -79,28 +81,37 @@ class CollectedMeasurements:
         return load(HollowStats, json.loads(path.read_text(encoding="utf-8")) if is_current else {})
 
     @cached
-    def step_records(self) -> dict[str, StepRecord]:
+    def step_results(self) -> dict[str, Result]:
         """The module result of each step that the run reached, by step key, in order."""
         keys = (step["key"] for step in self._run.scenario["steps"])
-        return {key: load(StepRecord, self._state.records[key]) for key in keys if key in self._state.records}
+        return {key: self._state.records[key] for key in keys if key in self._state.records}
 
     @cached
-    def records(self) -> dict[str, StepRecord]:
+    def results(self) -> dict[str, Result]:
+        """What the modules of the steps and of the stages around them returned, unchecked."""
         # A run that keeps its services skips the cleanup, so take its final checks from the unlock call's result.
         release = self._state.release
         cleanup = release if release.get("stopped") else self._state.cleanup
-        others = {
+        others: dict[str, Result] = {
             ABORT: abort.record(self._run),
             TRIAL: container_trial.record(self._run),
             START: start_blame.bed_record(self._run),
             RELEASE: {} if release is cleanup else release,
         }
         return {
-            "preflight": load(StepRecord, self._state.preflight),
-            **self.step_records,
-            "cleanup": load(StepRecord, cleanup),
-            **{key: load(StepRecord, record) for key, record in others.items() if record},
+            "preflight": self._state.preflight,
+            **self.step_results,
+            "cleanup": cleanup,
+            **{key: record for key, record in others.items() if record},
         }
+
+    @cached
+    def records(self) -> dict[str, StepRecord]:
+        return {key: load(StepRecord, result) for key, result in self.results.items() if key not in self._left_out}
+
+    @property
+    def preflight(self) -> Result:
+        return {} if "preflight" in self._left_out else self._state.preflight
 
     @cached
     def by_phase(self) -> dict[str, dict[str, object]]:
@@ -128,14 +139,14 @@ class CollectedMeasurements:
     def container_hosts(self) -> list[str]:
         """Return the watched hosts of containers. Behind an endpoint, add the real workers that they do not cover."""
         run, watched_hosts = self._run, self._run.settings["container_hosts"]
-        ready = self._state.preflight.get("workers_ready", []) if run.listed and watched_hosts else []
+        ready = self.preflight.get("workers_ready", []) if run.listed and watched_hosts else []
         real_nodes = (node for node in ready if count_workers(run.settings, [node]).real)
         return [*watched_hosts, *(node for node in real_nodes if run.nodes.hosts.get(node) not in watched_hosts)]
 
     def required_workers(self) -> list[str]:
         """Return the workers that were ready at the start, except hollow fleets and excused unreachable hosts."""
         settings = self._run.settings
-        ready = self._state.preflight.get("workers_ready", [])
+        ready = self.preflight.get("workers_ready", [])
         results = [*self.started_samplers, *(result for host in self._collected for result in host["samplers"])]
         unreachable_hosts = {result["item"]["host"] for result in results if result.get("unreachable")}
         unreachable_hosts |= {name for name, worker in self._state.missing_workers.items() if worker["unreachable"]}
@@ -149,7 +160,8 @@ class CollectedMeasurements:
     def recorded(self) -> fold.Recorded:
         run, state = self._run, self._state
         removals = [run.clocks.convert(result) for host in self._collected for result in host["removals"]]
-        cleanup, release = load(StepRecord, state.cleanup), load(StepRecord, state.release)
+        endings = [state.cleanup, state.release] if {"cleanup", RELEASE}.isdisjoint(self._left_out) else [{}, {}]
+        cleanup, release = load(list[StepRecord], endings)
         observations = Observations(
             resources=self.resources,
             hollow=self.hollow_stats,
@@ -185,7 +197,7 @@ class CollectedMeasurements:
     @cached
     def program(self) -> TestedProgram:
         simulated = "simulator" in self._run.marks
-        managers = len(self._state.preflight.get("voters", self._run.settings["managers"]))
+        managers = len(self.preflight.get("voters", self._run.settings["managers"]))
         unknown = {"simulator": simulated, "path": None, "sha256": None, "version": None}
         program = {
             "name": "simulator" if simulated else self._run.settings["program"],
@@ -207,7 +219,7 @@ class CollectedMeasurements:
         """Return the notes on the run, with the ``problems`` that its steps reported."""
         candidates = [
             *run_notes.resume_notes(self._run),
-            *self._state.preflight.get("findings", []),
+            *self.preflight.get("findings", []),
             self._run.variables.get("load_lock", {}).get("note"),
             *problems,
             *self.records.get(RELEASE, StepRecord()).problems,

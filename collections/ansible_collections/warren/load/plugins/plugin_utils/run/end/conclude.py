@@ -25,7 +25,7 @@ from ..nodes import start_blame
 from ..run import Run
 from ..stage_host import StageError, StageHost, require_success
 from ..state import Result, Written
-from . import log_keeping, new_clusters
+from . import log_keeping, new_clusters, salvage
 from .collected_measurements import CollectedMeasurements
 from .verdict import Case, Ruling, Setup, judge
 
@@ -53,7 +53,10 @@ def conclude(run: Run, host: StageHost) -> Result | None:
         return None
     if run.settings["profile"]:
         state.profiles = host.call("_profile_report", _profile_arguments(run))
-    lost_hosts.find(run, host)
+    try:
+        lost_hosts.find(run, host)
+    except BUGS as error:
+        run.fail("judge", bug_message(error))
     state.written = None
     _report(run, host)
     log_hosts = log_keeping.choose(run)
@@ -65,17 +68,19 @@ def report_logs(run: Run, host: StageHost) -> None:
     _report(run, host)
 
 
-def _judge(run: Run, collected: CollectedMeasurements, environment: Environment) -> Ruling:
+def _judge(run: Run, measured: salvage.Measured, environment: Environment) -> Ruling:
     """Judge the run. If that fails, the ruling says why, so that the measurements are still written."""
-    plan, recorded = run.state.plan, collected.recorded
+    plan, start = run.state.plan, measured.outcome["measurements"].start
     setup = Setup(environment, run.marks, run.settings["judged_fixed"])
-    case = Case(recorded, setup=setup, further_misses=run.state.further_misses)
-    if not (plan or "start" in recorded.start_up):
+    case = Case(measured.outcome, setup=setup, further_misses=run.state.further_misses)
+    if not (plan or start):
         return judge(case)
     try:
         with run.phase("judge"):
+            if measured.bug:
+                raise StageError(measured.bug)
             try:
-                objectives = run.select_objectives() if plan else _start_objectives(run, recorded.start_up.start)
+                objectives = run.select_objectives() if plan else _start_objectives(run, start)
                 ruling = judge(dataclasses.replace(case, objectives=objectives, owed=(plan or {}).get("owed", [])))
             except ObjectiveError as error:  # the user's file has changed since the run began
                 raise StageError(str(error)) from error
@@ -95,7 +100,7 @@ def _start_objectives(run: Run, start: Iterable[str]) -> Objectives:
 
 
 def _environment(run: Run, collected: CollectedMeasurements) -> Environment:
-    settings, preflight = run.settings, run.state.preflight
+    settings, preflight = run.settings, collected.preflight
     environment = {
         "program": collected.program,
         "hosts": run.tested["hosts"],
@@ -112,18 +117,19 @@ def _environment(run: Run, collected: CollectedMeasurements) -> Environment:
 
 
 def _profile_arguments(run: Run) -> dict[str, object]:
-    outcome, state = CollectedMeasurements(run), run.state
-    measured = [(phase, phase.result_of(outcome.by_phase.get(name))) for name, phase in PHASES.items()]
+    state = run.state
+    collected, outcome, _bug = salvage.measure(run)
+    measured = [(phase, phase.result_of(collected.by_phase.get(name))) for name, phase in PHASES.items()]
     # If the run keeps its services, report 0 as removed, which disables the leak check on the profiles.
     created_counts = (phase.services_created(measurements) for phase, measurements in measured)
     removed_services = 0 if run.settings["keep"] else sum(created_counts)
-    churned = outcome.recorded.measure()["measurements"].leaks.churned
+    churned = outcome["measurements"].leaks.churned
     failed_starts = [
         result for watched in state.watched.values() for result in watched["profilers"] if "pid" not in result
     ]
     return {
         "results": failed_starts
-        + [run.clocks.convert(result) for collected in state.collected.values() for result in collected["profilers"]],
+        + [run.clocks.convert(result) for host in state.collected.values() for result in host["profilers"]],
         "folder": run.profiles_dir,
         "services": removed_services if churned is None else churned,
         **{
@@ -137,10 +143,11 @@ def _profile_arguments(run: Run) -> dict[str, object]:
 
 def _report(run: Run, host: StageHost) -> None:
     """Judge the run, write its results with the `report` module, and store the summary. Raises StageError."""
-    collected = CollectedMeasurements(run)
+    measured = salvage.measure(run)
+    collected = measured.collected
     environment = _environment(run, collected)
-    outcome, judgement = _judge(run, collected, environment)
-    state, settings, preflight = run.state, run.settings, run.state.preflight
+    outcome, judgement = _judge(run, measured, environment)
+    state, settings, preflight = run.state, run.settings, collected.preflight
     checked, earlier_write = state.checked, state.written
     seed = outcome["measurements"].latency.seed
     file_notes = earlier_write["file_notes"] if earlier_write else []
@@ -175,7 +182,7 @@ def _report(run: Run, host: StageHost) -> None:
         "phases": outcome["phases"],
         "marks": run.marks,
         "plan": state.plan or {},
-        "records": collected.step_records,
+        "records": collected.step_results,
         "findings": [*collected.findings(outcome["problems"]), *file_notes, *log_keeping.notes(run)],
         "_verdict": judgement,
         "_print": False,

@@ -26,7 +26,7 @@ from ...results.results_error import ResultsError
 from ...results.run_folders import run_folder, runs_in
 from ..run import Run
 from ..stage_host import StageError, StageHost, require_success
-from .collected_measurements import CollectedMeasurements
+from . import salvage
 from .verdict import judge_again
 
 FOLDER = "new-clusters"  # in the run's folder, with a results folder for each size
@@ -41,8 +41,9 @@ def continue_search(run: Run, host: StageHost) -> bool:
     if key is None or is_one_size or run.errors or not run.owns_cluster:
         return False
     # The samplers may have found a miss that the step could not see.
-    search = CollectedMeasurements(run).recorded.measure()["measurements"].capacity
-    if search.ended or not search.sizes or following_size(search) is None:
+    measured = salvage.measure(run)
+    search = measured.outcome["measurements"].capacity
+    if measured.bug or search.ended or not search.sizes or following_size(search) is None:
         return False
     began = time.monotonic() - (search.duration or 0.0)
     try:

@@ -11,13 +11,14 @@ import functools
 import math
 import tempfile
 import typing as t
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 
 from ansible.errors import AnsibleError
 
 from ....module_utils.generator.checks import invariants
 from ....module_utils.judge.judging import Objectives
+from ....module_utils.judge.rows import ObjectiveError
 from ....module_utils.node.processes import identity
 from ....module_utils.node.state.state_folder import StateFolderError
 from ....module_utils.records import journal
@@ -28,7 +29,9 @@ from ....module_utils.records.measurements.resources import Resources
 from ....module_utils.records.measurements.services import AwaitResult
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.shapes import load
+from ....module_utils.records.step import StepRecord
 from ....module_utils.text.units import truncate_list
+from ...display.bugs import BUGS, bug_message
 from ...phases import phase_of
 from ...phases.await_containers import Await
 from ...phases.step import Step
@@ -47,7 +50,7 @@ class _Progress:
 
     def __init__(self, run: Run, host: StageHost) -> None:
         self._run, self._host = run, host
-        self._records = CollectedMeasurements(run).step_records
+        self._records = load(dict[str, StepRecord], CollectedMeasurements(run).step_results)
         self.steps = [step for step in run.schedule.steps if self._measured(step) is not None]
 
     def _measured(self, step: Step) -> dict[str, object] | None:
@@ -124,6 +127,23 @@ _SPOILERS: dict[str, tuple[Callable[[_Progress], Measurements], Callable[[Step],
 
 def spoiling(run: Run, host: StageHost, group: Sequence[Step]) -> CertainMiss | None:
     """Return a certain miss that would spoil one of the steps in ``group``, which run at the same time."""
+    with _sparing_the_load(host):
+        return _spoiling(run, host, group)
+    return None
+
+
+@contextlib.contextmanager
+def _sparing_the_load(host: StageHost) -> Iterator[None]:
+    """Let the load go on if it cannot be judged early. That only costs time, because the run is judged at its end."""
+    try:
+        yield
+    except ObjectiveError as error:  # the user's file has changed since the run began
+        host.warn(str(error))
+    except BUGS as error:
+        host.warn(bug_message(error))
+
+
+def _spoiling(run: Run, host: StageHost, group: Sequence[Step]) -> CertainMiss | None:
     progress = _Progress(run, host)
     if not (run.settings["give_up"] and progress.steps) or any(step["after_failure"] for step in group):
         return None
@@ -140,9 +160,9 @@ def stop_if_hopeless(run: Run, host: StageHost, step: Step, work_dir: str) -> No
     """Tell a running step that waits for containers to stop, if a node has crashed."""
     waits = phase_of(step).awaits_containers or _needs_running(step)
     beside_fault = any(phase_of(run.schedule.step(key)).part_of_fault for key in (step["key"], *step["companions"]))
-    ended = _ended_nodes(run) if waits and run.settings["give_up"] and not beside_fault else []
-    if ended and _fails(run.select_objectives(), _CRASHES, _as_crashes(ended)):
-        with contextlib.suppress(AnsibleError):  # the next poll tries again
+    with _sparing_the_load(host), contextlib.suppress(AnsibleError):  # the next poll tries again
+        ended = _ended_nodes(run) if waits and run.settings["give_up"] and not beside_fault else []
+        if ended and _fails(run.select_objectives(), _CRASHES, _as_crashes(ended)):
             host.files().write(f"{work_dir}/{step['key']}{journal.GIVE_UP}", f"{truncate_list(ended)} had ended")
 
 

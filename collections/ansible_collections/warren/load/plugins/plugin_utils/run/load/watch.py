@@ -17,6 +17,8 @@ from ....module_utils.api.images import fingerprint
 from ....module_utils.api.known_defects import FORGOTTEN_CONTAINERS
 from ....module_utils.api.timers import RECONCILER_TICK
 from ....module_utils.records.host_report import HostReport
+from ....module_utils.records.measurements.services import CleanupResult
+from ....module_utils.records.shapes import Damaged, load
 from ...phases import phase_of
 from ...settings.model import MonitoredProcess, ProfilerConfig, SamplerConfig
 from ..end.cleanup import retired_containers
@@ -213,11 +215,12 @@ def collect(run: Run, host: StageHost, name: str) -> None:
     profilers = [reply["item"] for reply in watched["profilers"] if "pid" in reply]
     removal = _container_removal(run, name)
     has_plan = run.state.plan is not None  # a rejected run has no plan, and no data is fetched for it
+    steady_from, steady_to = _steady_load(run)
     stop_sampler = {
         "state": "stopped",
         "label": name,
-        "steady_from": run.clocks.to_host(name, steady_load_start(run)),
-        "steady_to": run.clocks.to_host(name, run.state.cleanup.get("measurements", {}).get("first_delete")),
+        "steady_from": run.clocks.to_host(name, steady_from),
+        "steady_to": run.clocks.to_host(name, steady_to),
         "shortest": run.variables.get("_load_shortest_trend", SHORTEST_TREND),  # tests cannot wait that long
         **({"run_id": run.id, "fetch_to": str(run.samples_dir)} if has_plan else {}),
     }
@@ -276,6 +279,14 @@ def _strays(run: Run, name: str) -> dict[str, list[str]] | None:
     if not (snapshots and images and run.nodes.runtimes[name]["exclusive"]):
         return None
     return {"images": images, "before": snapshots[0]}
+
+
+def _steady_load(run: Run) -> tuple[float | None, float | None]:
+    """Return the Unix times at which the steady load began and ended. Each is None if it is unknown."""
+    try:
+        return steady_load_start(run), load(CleanupResult, run.state.cleanup.get("measurements", {})).first_delete
+    except Damaged:  # the results report that, and the samplers must still be stopped
+        return None, None
 
 
 def steady_load_start(run: Run) -> float | None:

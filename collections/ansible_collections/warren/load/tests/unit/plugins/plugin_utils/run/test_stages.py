@@ -13,6 +13,7 @@ import re
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.text.masking import Secrets
+from ansible_collections.warren.load.plugins.plugin_utils.display import bugs
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
 from ansible_collections.warren.load.plugins.plugin_utils.report.terminal_summary import summary as format_summary
@@ -135,11 +136,41 @@ def test_a_second_error_of_a_phase_does_not_replace_the_first(run):
 def test_the_results_are_written_if_the_judge_fails(run, monkeypatch):
     tasks = Tasks(run(MODULES))
     monkeypatch.setattr(conclude.Objectives, "judge", lambda *_arguments: 1 / 0)
-    monkeypatch.setattr(conclude, "bug_message", str)
+    monkeypatch.setattr(bugs, "_save_to_file", lambda _text: "")
     made = tasks.load_test()
+    assert {"create", "await_containers", "audit_writes"} <= set(modules(tasks))
+    assert any("division by zero" in warning for warning in tasks.host.warnings)
     assert conclude.verdict(made)["fails"]
     assert "division by zero" in tasks.host.results["judgement"]["summary"]
-    assert made.state.phases["judge"]["error"] == "division by zero"
+    assert "division by zero" in made.state.phases["judge"]["error"]
+
+
+@pytest.mark.parametrize("profile", [False, True])
+@pytest.mark.parametrize(
+    ("module", "damage", "phase"),
+    [
+        ("preflight", {"leftovers": {RUN_ID: {"services": 1}}}, "preflight"),
+        ("await_containers", {"measurements": {"running": "many"}}, "await"),
+        ("await_containers", {"problems": 7}, "await"),
+        ("cleanup", {"measurements": {"first_delete": "soon"}}, "cleanup"),
+        ("sampler stopped", {"rows": 7}, "resources"),
+    ],
+)
+def test_the_results_are_written_whatever_a_module_returns(run, monkeypatch, profile, module, damage, phase):
+    monkeypatch.setattr(bugs, "_save_to_file", lambda _text: "")
+    monkeypatch.setattr(steps.capture_requests, "steady_load_request", lambda *_arguments: None)  # needs a task file
+    tasks = Tasks(run(MODULES, profile=profile))
+    tasks.host.answers["create"] = {"measurements": {"duration": 1.0, "created": 50}}
+    tasks.host.answers[module] = tasks.host.answers.get(module, {}) | damage
+    made = tasks.load_test()
+    results = tasks.host.results
+    assert (conclude.verdict(made)["fails"], results["judgement"]["verdict"]) == (True, "error")
+    assert results["measurements"].create.created == 50
+    errors = {row["name"]: row["error"] for row in results["run"]["phases"] if row["status"] == "failed"}
+    assert list(errors) == [phase], errors
+    assert "warren.load has a bug" in errors[phase]
+    assert tasks.host.called("sampler", "stopped")
+    assert list(tasks.host.called("report")[-1]["records"]) == ["create", "await", "audit_writes"]
 
 
 def test_the_first_error_is_the_reason(run):
@@ -221,9 +252,9 @@ def test_an_image_that_cannot_be_pulled_ends_the_run_before_the_load(run):
 def test_a_resumed_run_needs_its_services(run):
     tasks = Tasks(run(MODULES, resume=RUN_ID))
     tasks.host.answers["_resume"] = {"phases": {"create": {"measurements": {"created": 50}}}}
-    tasks.host.answers["preflight"]["leftovers"] = {RUN_ID: {"services": 49}}
+    tasks.host.answers["preflight"]["leftovers"] = {RUN_ID: {"services": 49, "containers": 147}}
     assert "only 49 of its 50 services are left" in tasks.load_test().first_error
-    tasks.host.answers["preflight"]["leftovers"] = {RUN_ID: {"services": 50}}
+    tasks.host.answers["preflight"]["leftovers"] = {RUN_ID: {"services": 50, "containers": 150}}
     assert tasks.load_test().errors == []
     assert "create" not in modules(tasks)
 
@@ -232,7 +263,8 @@ def test_a_resumed_run_needs_the_same_commands(run, tmp_path):
     services, folder = tmp_path / "services.yml", tmp_path / "results" / RUN_ID
     services.write_text("- command: [run, one]")
     folder.mkdir(parents=True)
-    begun = {"run": {"digests": recorded.digests_of({"services_file": str(services)})}, "work_dir": "/work"}
+    digests = recorded.digests_of({"services_file": str(services)})
+    begun = {"run": {"id": RUN_ID, "digests": digests}, "work_dir": "/work"}
     (folder / "begun.json").write_text(json.dumps(begun))
     tasks = Tasks(run(MODULES, resume=RUN_ID, services_file=str(services)))
     assert not tasks("check").get("failed")
