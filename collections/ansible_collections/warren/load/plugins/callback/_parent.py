@@ -23,7 +23,7 @@ from ansible.plugins.callback import CallbackBase
 from ..plugin_utils.series import inheritance
 
 if t.TYPE_CHECKING:
-    from ansible.playbook import Playbook
+    from ..plugin_utils.ansible_glue.ansible_compat import Playbook
 
 
 class CallbackModule(CallbackBase):

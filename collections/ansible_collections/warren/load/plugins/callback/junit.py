@@ -74,6 +74,15 @@ from ..module_utils.records.measurements.start import StartCrashRow
 from ..module_utils.text import untrusted
 from ..plugin_utils.actions.delegation import host_of
 from ..plugin_utils.ansible_glue import ansible_compat, shell
+from ..plugin_utils.ansible_glue.ansible_compat import (
+    AggregateStats,
+    Block,
+    CallbackTaskResult,
+    Host,
+    Play,
+    Playbook,
+    Task,
+)
 from ..plugin_utils.ansible_glue.variables import generator_of
 from ..plugin_utils.measure.processes import start_crashes
 from ..plugin_utils.paths import results_home
@@ -102,14 +111,6 @@ from ..plugin_utils.results.run_folders import run_folder
 from ..plugin_utils.run.state import PhaseLog, RunState
 from ..plugin_utils.settings.evaluation import Values, is_template
 
-if t.TYPE_CHECKING:
-    from ansible.executor.stats import AggregateStats
-    from ansible.executor.task_result import CallbackTaskResult
-    from ansible.inventory.host import Host
-    from ansible.playbook import Playbook
-    from ansible.playbook.block import Block
-    from ansible.playbook.play import Play
-    from ansible.playbook.task import Task
 PHASE_OF = {
     **PHASE_OF_MODULE,
     "cluster_info": "preflight",

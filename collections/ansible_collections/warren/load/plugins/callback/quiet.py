@@ -86,19 +86,22 @@ from ..plugin_utils.actions.folded_output import MAX_LISTED_HOSTS, Groups, folde
 from ..plugin_utils.actions.live_lines import Board
 from ..plugin_utils.actions.lost_output import discarding_on_error
 from ..plugin_utils.actions.progress_display import next_sign_of_life
-from ..plugin_utils.ansible_glue.ansible_compat import play_variables, show_warnings, task_id
+from ..plugin_utils.ansible_glue.ansible_compat import (
+    AggregateStats,
+    CallbackTaskResult,
+    Host,
+    IncludedFile,
+    Play,
+    Task,
+    play_variables,
+    show_warnings,
+    task_id,
+)
 from ..plugin_utils.display.ci_commands import without_workflow_commands
 from ..plugin_utils.display.host_names import folded
 from ..plugin_utils.phases import PHASE_OF_MODULE
 from ..plugin_utils.results.redaction import SecretCollector, masked_verdict
 
-if t.TYPE_CHECKING:
-    from ansible.executor.stats import AggregateStats
-    from ansible.executor.task_result import CallbackTaskResult
-    from ansible.inventory.host import Host
-    from ansible.playbook.included_file import IncludedFile
-    from ansible.playbook.play import Play
-    from ansible.playbook.task import Task
 DEBUG_ACTIONS = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 # These actions print their own final progress line, so the callback prints no "changed" line for them.
 STEP_ACTIONS = tuple(f"warren.load.{name}" for name in (*PHASE_OF_MODULE, "_run", "cleanup"))

@@ -16,6 +16,7 @@ from ..text.secret_values import REMOVED
 
 _UNIONS = (t.Union, getattr(types, "UnionType", t.Union))
 _NUMBERS = (int, float)
+_REQUIRED, _NOT_REQUIRED = (getattr(t, name, object()) for name in ("Required", "NotRequired"))  # new in Python 3.11
 
 
 @dataclasses.dataclass(frozen=True)
@@ -200,8 +201,8 @@ def shape_of(annotation: object, unit: str = "") -> Shape:
         unit = next((note.name for note in reversed(arguments) if isinstance(note, Unit)), unit)
         doc = next((note.text for note in reversed(arguments) if isinstance(note, Doc)), "")
         return dataclasses.replace(shape_of(arguments[0], unit), doc=doc)
-    if (marker := getattr(origin, "_name", "")) in ("Required", "NotRequired"):
-        return dataclasses.replace(shape_of(arguments[0], unit), required=marker == "Required")
+    if origin in (_REQUIRED, _NOT_REQUIRED):
+        return dataclasses.replace(shape_of(arguments[0], unit), required=origin is _REQUIRED)
     if origin in _UNIONS:
         options = tuple(shape_of(option, unit) for option in arguments if option is not type(None))
         shape = options[0] if len(options) == 1 else Either(unit, options=options)
@@ -236,7 +237,7 @@ def fields_of(kind: type, unit: str = "") -> dict[str, Shape]:
         if name not in names:
             continue
         shape = shape_of(annotation, unit)
-        if name in optional and getattr(t.get_origin(annotation), "_name", "") != "Required":
+        if name in optional and t.get_origin(annotation) is not _REQUIRED:
             shape = dataclasses.replace(shape, required=False)
         shapes[key_of(name)] = shape
     return shapes

@@ -9,11 +9,9 @@ import dataclasses
 import typing as t
 
 from ...module_utils.text.host_trouble import gist
-from ..ansible_glue.ansible_compat import AggregateStats
+from ..ansible_glue.ansible_compat import AggregateStats, Task
 from ..display.host_names import folded
 
-if t.TYPE_CHECKING:
-    from ansible.playbook.task import Task
 MAX_LISTED_HOSTS = 3  # hosts that a line names; more are counted
 MAX_RECAP_LINES = 10  # with more hosts, those with equal counts share a line
 COUNTERS = ("ok", "failures", "dark", "changed", "skipped", "rescued", "ignored")

@@ -21,7 +21,7 @@ from pathlib import Path
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ...module_utils.text import untrusted
-from ..ansible_glue.ansible_compat import UnpackedLocalModules, shell_executable
+from ..ansible_glue.ansible_compat import UnpackedLocalModules, shell_executable, with_crash_message
 from ..settings.follow_up import remember_cluster
 
 if t.TYPE_CHECKING:
@@ -89,6 +89,9 @@ class FramedAction(UnpackedLocalModules):
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         remember_cluster(task_vars or {}, self._templar, self._loader)
         return dict(super().run(tmp, task_vars))
+
+    def _execute_module(self, *args: t.Any, **options: t.Any) -> dict[str, t.Any]:
+        return with_crash_message(super()._execute_module(*args, **options))
 
     def _low_level_execute_command(self, cmd: str, sudoable: bool = True, **options: t.Any) -> Reply:
         frame, execute = OutputFrame(), super()._low_level_execute_command

@@ -36,27 +36,32 @@ from ..paths import COLLECTION
 from .variables import Variables
 
 if t.TYPE_CHECKING:
+    from ansible import playbook as playbooks
     from ansible.executor import stats, task_result
     from ansible.inventory import data
+    from ansible.inventory import host as hosts
     from ansible.parsing import dataloader
-    from ansible.playbook import Playbook
+    from ansible.playbook import block, included_file
     from ansible.playbook import play as plays
-    from ansible.playbook.block import Block
-    from ansible.playbook.task import Task
+    from ansible.playbook import task as tasks
     from ansible.plugins.callback import CallbackBase
     from ansible.vars.hostvars import HostVars
     from typing_extensions import TypeAliasType
 
     # These are Any at run time. Unlike a plain alias, this kind cannot be called or given to isinstance().
     AggregateStats = TypeAliasType("AggregateStats", stats.AggregateStats)
+    Block = TypeAliasType("Block", block.Block)
     CallbackTaskResult = TypeAliasType("CallbackTaskResult", task_result.CallbackTaskResult)
     DataLoader = TypeAliasType("DataLoader", dataloader.DataLoader)
+    Host = TypeAliasType("Host", hosts.Host)
+    IncludedFile = TypeAliasType("IncludedFile", included_file.IncludedFile)
     InventoryData = TypeAliasType("InventoryData", data.InventoryData)
     Play = TypeAliasType("Play", plays.Play)
+    Playbook = TypeAliasType("Playbook", playbooks.Playbook)
+    Task = TypeAliasType("Task", tasks.Task)
 else:
-    AggregateStats = CallbackTaskResult = DataLoader = InventoryData = Play = t.Any
-
-__all__ = ["AggregateStats", "CallbackTaskResult", "DataLoader", "InventoryData", "Play"]  # for annotations only
+    AggregateStats = Block = CallbackTaskResult = DataLoader = Host = IncludedFile = t.Any
+    InventoryData = Play = Playbook = Task = t.Any
 
 NEWEST_TESTED = (2, 22)
 CHANGED = (ImportError, AttributeError, TypeError)  # what a moved name or a new signature raises
@@ -279,9 +284,18 @@ def module_result(action: ActionBase, output: str, decoded: dict[str, object]) -
     try:
         parsed = action._parse_returned_data({"stdout": output, "stderr": "", "rc": 0}, "legacy")
         # The parsed result is a dict in ansible-core 2.19, and an object in 2.21.
-        return dict(parsed.as_result_dict(for_round_trip=True) if hasattr(parsed, "as_result_dict") else parsed)
+        result = parsed.as_result_dict(for_round_trip=True) if hasattr(parsed, "as_result_dict") else parsed
+        return with_crash_message(result)
     except CHANGED:
         return {key: value for key, value in decoded.items() if not key.startswith("_ansible")}
+
+
+def with_crash_message(result: Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return a module's result with a "msg" if it raised an exception. Ansible adds one only when the task ends."""
+    if result.get("failed") and not result.get("msg"):
+        with contextlib.suppress(*CHANGED, KeyError):
+            return {**result, "msg": f"the module crashed ({result['exception'].event.msg})"}
+    return dict(result)
 
 
 def is_pipelining_enabled(action: ActionBase) -> bool:

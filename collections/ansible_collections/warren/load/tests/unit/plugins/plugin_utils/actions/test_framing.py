@@ -8,6 +8,8 @@ from __future__ import annotations
 import os
 import shlex
 import subprocess
+import sys
+from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
@@ -15,6 +17,7 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.loader import shell_loader
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.framing import FramedAction, OutputFrame
+from ansible_collections.warren.load.plugins.plugin_utils.paths import COLLECTION
 
 PROFILES = {
     "silent": ":",
@@ -96,3 +99,21 @@ def test_only_a_noisy_host_gets_files_without_sftp(tmp_path, content):
     assert (tmp_path / "it's there").read_bytes() == content
     with pytest.raises(AnsibleError, match="missing/file cannot be written"):
         action._transfer_file(str(tmp_path / "here"), str(tmp_path / "missing/file"))
+
+
+@pytest.mark.slow
+def test_a_module_that_crashes_says_why(tmp_path):
+    """Ansible's own message would come too late for a plugin that reads the result."""
+    task = "{warren.load._framed: {module: ansible.builtin.ping, arguments: {data: crash}}, register: ping, "
+    task += "failed_when: \"ping.msg != 'the module crashed (boom)'\"}"
+    (tmp_path / "play.yml").write_text(f"- {{hosts: localhost, gather_facts: false, tasks: [{task}]}}")
+    done = subprocess.run(
+        [Path(sys.executable).with_name("ansible-playbook"), "play.yml"],
+        cwd=tmp_path,
+        env=os.environ | {"ANSIBLE_COLLECTIONS_PATH": str(Path(COLLECTION).parents[2])},
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
