@@ -19,6 +19,8 @@ from ansible_collections.warren.load.plugins.module_utils.generator.engine.arriv
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.records.run_names import probe_name, service_name
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
+from ansible_collections.warren.load.plugins.module_utils.records.step import StepRecord
 from ansible_collections.warren.load.plugins.plugin_utils.measure.calls import replies
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster.topology import SCALES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import latency_plan
@@ -59,7 +61,8 @@ class Lists:
         checks = ReplyTally()
         events = sorted(_journal(lives, source), key=lambda event: event["t"])
         checks.check(recording, Ledger(events_of(events)), FOLLOWER_LAG if self.follower else 0.0)
-        measurements = {"replies": replies.reply_totals([{"measurements": {"replies": checks.summary()}}])}
+        record = load(StepRecord, {"measurements": {"replies": checks.summary()}})
+        measurements = {"replies": replies.reply_totals([record])}
         return {row["id"]: row["verdict"] for row in judge(measurements, {}, rows(), scale=scale)["judgements"]}, []
 
 

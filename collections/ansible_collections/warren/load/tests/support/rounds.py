@@ -20,6 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.side_by_side
 from ansible_collections.warren.load.plugins.module_utils.node.inspection import host
 from ansible_collections.warren.load.plugins.module_utils.node.processes import supervision
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import simulator_archive
+from ansible_collections.warren.load.plugins.plugin_utils.results import loader
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import SIDE_BY_SIDE, Series
 from ansible_collections.warren.load.plugins.plugin_utils.series.request import SideProgram
 from ansible_collections.warren.load.plugins.plugin_utils.series.round_host import RoundHost
@@ -105,7 +106,7 @@ class Comparison:
         """Run one round, and return the results of its sides."""
         (folder := self.series.folder).joinpath("logs").mkdir(exist_ok=True)
         self.rounds.play(RoundBatch(self.series, load or self.rounds.load), folder / "logs/round.log", self.say)
-        return {path.parts[-3]: json.loads(path.read_bytes()) for path in folder.glob("*/*/results.json")}
+        return {path.parts[-3]: loader.load(path, masked=False) for path in folder.glob("*/*/results.json")}
 
     def run(self):
         """Run all rounds, and return why they stopped early."""

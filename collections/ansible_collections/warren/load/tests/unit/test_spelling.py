@@ -84,7 +84,8 @@ def root_paths(module):
         for argument in filter(literal_path, arguments):
             path = literal_path(argument)
             if tree is None or is_root(tree):
-                yield argument.lineno, path, isinstance(tree, ast.Name)
+                is_of_record = tree is not None and ast.unparse(tree) == "record.measurements"  # a StepRecord
+                yield argument.lineno, path, isinstance(tree, ast.Name) or is_of_record
             elif path.startswith("measurements.") and DOCUMENT.fullmatch(ast.unparse(tree)):
                 yield argument.lineno, path.removeprefix("measurements."), False
             elif DOTTED.fullmatch(path) and path.split(".")[0] in PHASES:

@@ -54,20 +54,23 @@ class Play:
         return None
 
 
+OBJECTIVE = {
+    **dict.fromkeys(("label", "source", "statistic", "note"), ""),
+    **dict.fromkeys(("low", "high", "n", "level")),
+    "direction": "below",
+    "inclusive": False,
+    "unit": "ms",
+    "limit": 2.0,
+    "limits": {},
+    "marks": [],
+    "advice": [],
+}
 JUDGED = {
     "verdict": "fail",
     "green": False,
     "judgements": [
-        {"id": "a", "sentence": "A holds.", "verdict": "pass", "value": 1.0, "unit": "ms", "limit": 2.0},
-        {
-            "id": "b",
-            "sentence": "B holds.",
-            "verdict": "fail",
-            "value": 3.0,
-            "unit": "ms",
-            "limit": 2.0,
-            "level": "missed",
-        },
+        OBJECTIVE | {"id": "a", "sentence": "A holds.", "verdict": "pass", "value": 1.0},
+        OBJECTIVE | {"id": "b", "sentence": "B holds.", "verdict": "fail", "value": 3.0, "level": "missed"},
     ],
 }
 
@@ -359,8 +362,14 @@ def test_what_the_results_say_is_in_the_report(monkeypatch, tmp_path, playing):
         "measurements": {},
         "run": {"id": "x", "scale": "large", "phases": [{"name": "await", "status": "failed", "error": "too late"}]},
         "environment": {"program": {"name": "warren", "sha256": "ab" * 32, "version": "v1.6.0"}},
-        "findings": [{"sentence": "Nothing ran."}],
-        "judgement": {"verdict": "fail", "green": False, "summary": "fail: A", "objectives": JUDGED["judgements"]},
+        "findings": [{"id": "given", "severity": "note", "sentence": "Nothing ran.", "because": ""}],
+        "judgement": {
+            "verdict": "fail",
+            "green": False,
+            "counts": {},
+            "summary": "fail: A",
+            "objectives": JUDGED["judgements"],
+        },
     }
     (tmp_path / "results.json").write_text(json.dumps(document))
     playing.callback.v2_runner_on_ok(result("warren.load.await_containers"))

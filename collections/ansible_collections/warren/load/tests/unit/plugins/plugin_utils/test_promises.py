@@ -11,6 +11,8 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.generator_audit import Stalls
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
+from ansible_collections.warren.load.plugins.module_utils.records.step import StepRecord
 from ansible_collections.warren.load.plugins.plugin_utils.measure.calls import replies
 from ansible_collections.warren.load.plugins.plugin_utils.measure.processes import cpu_waits
 from ansible_collections.warren.load.tests.confusion.worlds import rows
@@ -76,7 +78,7 @@ def test_wrong_replies_of_any_step_fail_with_an_example_however_busy_the_host():
     right = {"answered": 5, "checked": 5, "wrong": 0, "examples": []}
     records = [{"measurements": {"reads": {"replies": wrong}}}, {"measurements": {"replies": right}}, {}]
     audit = {"managers": {"disturbed": 2.0, "disturbance": "manager-1 waited"}}
-    found = row({"replies": replies.reply_totals(records)}, "wrong-replies", audit)
+    found = row({"replies": replies.reply_totals(load(list[StepRecord], records))}, "wrong-replies", audit)
     assert (found["verdict"], found["shown"]) == ("fail", "2 (13 of 15 checked)")
     assert found["note"] == "for example, ListServices returned 0 services"
 
@@ -99,7 +101,7 @@ def test_only_a_wait_at_the_time_of_the_slow_calls_excuses_them(starved_at, ahea
 def test_a_busy_host_lengthens_the_work_of_the_scheduler_but_not_its_period(placing, verdict):
     resources = {"managers": [{"name": "manager-1", "cpu_wait": " ".join(f"{now}:{700 * now}" for now in range(90))}]}
     slow = {"p99": {"value": 19.9, "unit": "s"}}
-    waited = AWAITED | {"overall_scheduling_latency": slow, "scheduler": {"rows": [{"duration": placing}]}}
+    waited = AWAITED | {"overall_scheduling_latency": slow, "scheduler": {"rows": [{"t": 0.0, "duration": placing}]}}
     measurements = with_starved_fractions({"await": waited}, manager_waits(resources, {}), busy=True)
     audit = {"managers": {"disturbed": 0.7, "disturbance": "manager-1 waited"}}
     assert row(measurements, "scheduler-latency", audit)["verdict"] == verdict
@@ -140,5 +142,5 @@ def test_a_busy_host_does_not_excuse_slow_probe_creates_beside_fast_reads(read_m
 def test_the_backlog_after_a_stop_does_not_excuse_the_stop(asleep, excused):
     """The kernel books a wait when it ends, so a stop and starvation differ only in the state of the threads."""
     series = " ".join(f"{second + 0.4}:{150 * second + (1300 if second > 13 else 0)}" for second in range(60))
-    share = cpu_waits.Waits(series + asleep).tail_wait_fraction((0, 60), [{"start": 12.6, "end": 13.7}])
+    share = cpu_waits.Waits(series + asleep).tail_wait_fraction((0, 60), [cpu_waits.SlowPeriod(12.6, 13.7)])
     assert (share > 0.9) if excused else (share == 0)

@@ -78,7 +78,7 @@ def test_loading_keeps_the_stored_form_and_unknown_keys():
         ({"waited": "2"}, "result.waited is not a number"),
         ({"waited": True}, "result.waited is not a number"),
         ({"times": {"p50": {"low": []}}}, "result.times.p50.low is not a number"),
-        ({"errors": {"Internal": None}}, "result.errors.Internal is not a finite number"),
+        ({"errors": {"Internal": float("inf")}}, "result.errors.Internal is not a finite number"),
         ({"rows": [{"name": "a"}, {}]}, "result.rows[1].name is missing"),
         ({"rows": [{"name": None}]}, "result.rows[0].name is not text"),
         ({"by_host": {"a": {"name": "a", "state": "odd"}}}, "result.by_host.a.state has an unknown value"),

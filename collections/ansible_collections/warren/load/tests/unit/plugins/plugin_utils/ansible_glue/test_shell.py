@@ -144,7 +144,9 @@ def test_a_stored_run_of_root_is_cleaned_up_from_another_shell_and_folder(monkey
 def test_the_profile_of_an_older_and_moved_run_is_found():
     old = 'See: ansible-playbook warren.load.profile_view -e \'{"file": "/a b/profiles/cpu.gz"}\' -e view=list'
     finding = {"id": "waste-cpu", "severity": "note", "sentence": "", "because": old}
-    document = migrate({"run": {}, "environment": {}, "judgement": {}, "findings": [finding]})
+    judgement = {"verdict": "pass", "green": True, "counts": {}, "summary": "pass", "objectives": []}
+    sections = {"schema": 1, "run": {"id": "old"}, "environment": {}, "measurements": {}}
+    document = migrate(sections | {"judgement": judgement, "findings": [finding]})
     command.relocate(document, Path("moved"))
     found = command.offered(Finding.from_row(document["findings"][0]), {})
     assert found.command == f"{PROGRAM} warren.load.profile_view -e file=moved/profiles/cpu.gz -e view=list"

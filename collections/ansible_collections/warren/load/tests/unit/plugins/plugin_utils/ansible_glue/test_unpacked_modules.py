@@ -62,6 +62,8 @@ def test_only_modules_that_run_elsewhere_are_packed(tmp_path):
     (tmp_path / "play.yml").write_text(PLAY, encoding="utf-8")
     (tmp_path / "runpy.py").write_text("raise SystemExit('imported from the current folder')")
     environment = os.environ | {"ANSIBLE_COLLECTIONS_PATH": str(installed.parents[2]), "PYTHONDONTWRITEBYTECODE": ""}
+    (tmp_path / "ansible.cfg").touch()  # the project's callbacks print a task's name only after its output
+    environment["ANSIBLE_CONFIG"] = str(tmp_path / "ansible.cfg")
     done = subprocess.run(
         [Path(sys.executable).with_name("ansible-playbook"), "-vvvvv", "-ihosts.yml", "play.yml"],
         cwd=tmp_path,

@@ -21,6 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.records.measurements.t
 from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.plugin_utils.explain.families.owed import enforce
 from ansible_collections.warren.load.plugins.plugin_utils.qualify import overall_verdict, part_results
+from ansible_collections.warren.load.plugins.plugin_utils.results.migration import migrate
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 from ansible_collections.warren.load.tests.support.replayed_runs import set_value
 from ansible_collections.warren.load.tests.support.scorecards import Stored
@@ -64,7 +65,7 @@ class ChangedPart:
         objectives = enforce(self.owed, judged["judgements"], load(Measurements, measurements))
         others = [row for row in self.results["judgement"]["objectives"] if row["id"] not in {row.id for row in rows}]
         judgement = {**conclude(objectives), "objectives": [*objectives, *others]}
-        results = self.results | {"measurements": measurements, "judgement": judgement}
+        results = migrate(copy.deepcopy(self.results) | {"measurements": measurements, "judgement": judgement})
         with pytest.MonkeyPatch.context() as patch:
             patch.setattr(part_results, "load", lambda _path: results)
             patch.setattr(overall_verdict, "read_part", self._read_part)

@@ -122,5 +122,6 @@ def test_a_scenario_without_load_has_no_steady_load(run):
 
 
 def test_a_delete_step_that_never_ran_begins_no_steady_load():
-    assert PHASES["delete"].steady_since({}) is None
-    assert PHASES["delete"].steady_since({"started": 40.0, "duration": 2.0}) == 42.0
+    delete = PHASES["delete"]
+    assert delete.steady_since(delete.result_of({})) is None
+    assert delete.steady_since(delete.result_of({"started": 40.0, "duration": 2.0})) == 42.0

@@ -230,10 +230,10 @@ def test_a_run_whose_services_vanished_fails(run_phase, cluster, tmp_path, kept)
     fill(cluster, services=3)
     gone, deleted, *_rest = cluster.services
     lines = [
-        f'{{"event": "created", "service": "{service.name}", "id": "{service.id}"}}'
+        f'{{"t": 1.0, "event": "created", "service": "{service.name}", "id": "{service.id}"}}'
         for service in cluster.services.values()
     ]
-    lines.append(f'{{"event": "delete", "ids": ["{deleted}"]}}')
+    lines.append(f'{{"t": 2.0, "event": "delete", "ids": ["{deleted}"]}}')
     (tmp_path / "journal.jsonl").write_text("\n".join(lines) + "\n")
     for service_id in (gone, deleted):
         del cluster.services[service_id]

@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.phases impor
     early_sightings,
 )
 from ansible_collections.warren.load.plugins.module_utils.records import journal
-from ansible_collections.warren.load.plugins.module_utils.records.events import Polled
+from ansible_collections.warren.load.plugins.module_utils.records.events import Created, CreateSent, Polled
 
 from .conftest import RUN_ID
 
@@ -86,10 +86,12 @@ def test_the_gap_between_the_modules_describes_only_its_own_containers(run_phase
     for number in range(1, 11):
         name = f"wl-{RUN_ID}-{number:04d}"
         container = cluster.add_container(cluster.add_service(name, 1, began), delay=1.0)
-        service = {"t": began, "service": name, "id": container.service_id, "replicas": 1}
-        events += [service | {"event": kind} for kind in ("create", "created")]
+        events += [
+            CreateSent(t=began, service=name, replicas=1),
+            Created(t=began, service=name, id=container.service_id),
+        ]
         running = {name: [container.id]} if number < 10 else {}
-        events.append({"event": Polled.TAG, "at": began + number, "running": running})
+        events.append(Polled(at=began + number, running=running))
     kept = journal.Journal(tmp_path / "journal.jsonl")
     kept.write("create", *events)
     kept.close()

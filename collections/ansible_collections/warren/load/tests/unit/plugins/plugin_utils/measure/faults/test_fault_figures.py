@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import datetime
 import json
 import typing as t
 from pathlib import Path
@@ -70,6 +71,10 @@ def test_a_fault_is_put_on_the_generators_clock():
     assert one_clock(began=None) == []
 
 
+def timeline_of(measured):
+    return timeline(measured, datetime.datetime.fromtimestamp(990.0, datetime.UTC), Clocks.of_environment({}))
+
+
 def with_faults(measured):
     return load(Measurements, {"faults": {"faults": one_clock()}, **measured})
 
@@ -80,7 +85,7 @@ def test_everything_is_in_seconds_since_the_run_began_and_fits_the_schema():
         reads=[outage(1040.0, None)],
         terms=[("manager-1", 1000.1, 1030.1), ("manager-2", 1031.2, 1059.9)],
     )
-    told = timeline(990.0, with_faults({"probe": seen}))
+    told = timeline_of(with_faults({"probe": seen}))
     assert [(span["kind"], span["what"], span["target"], span["start"], span["end"]) for span in told["intervals"]] == [
         ("phase", "probe", None, 10.0, 70.0),
         ("leader", "acknowledges writes", "manager-1", 10.1, 40.1),
@@ -90,7 +95,7 @@ def test_everything_is_in_seconds_since_the_run_began_and_fits_the_schema():
         ("outage", "reads", "manager-2", 50.0, None),
     ]
     jsonschema.Draft202012Validator(SCHEMA["properties"]["timeline"]).validate(told)
-    assert timeline(990.0, Measurements())["intervals"] == []
+    assert timeline_of(Measurements()) is None
 
 
 def test_phases_nodes_and_replicas_are_on_the_same_clock():
@@ -105,7 +110,7 @@ def test_phases_nodes_and_replicas_are_on_the_same_clock():
         "cleanup": {"first_delete": 1090.0, "last_gone": None},
         "audit_writes": {"acknowledged": 3},
     }
-    told = timeline(990.0, with_faults(measured))
+    told = timeline_of(with_faults(measured))
     assert [(span["kind"], span["what"], span["target"], span["start"], span["end"]) for span in told["intervals"]] == [
         ("phase", "create", None, 10.0, 60.0),
         ("phase", "recovery", None, 10.5, 90.0),

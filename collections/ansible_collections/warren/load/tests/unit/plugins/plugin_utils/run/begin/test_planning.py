@@ -95,8 +95,9 @@ def results(tmp_path):
         }
         folder = tmp_path / f"20261123-1201{number:02}-4f1a"
         folder.mkdir()
-        run = {"cluster": cluster, "scenario": "load"}
-        document = {"schema": 1, "environment": {}, "findings": [], "judgement": {"objectives": []}}
+        run = {"id": folder.name, "cluster": cluster, "scenario": "load"}
+        judgement = {"verdict": "pass", "green": True, "counts": {}, "summary": "pass", "objectives": []}
+        document = {"schema": 1, "environment": {}, "findings": [], "judgement": judgement}
         (folder / "results.json").write_text(json.dumps(document | {"run": run, "measurements": measured | more}))
 
     return add
