@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from ..api.errors import other_than_timeouts
 from ..records.audit import BedFailure, RunAudit
 from ..records.measurements.tree import Measurements
-from ..records.shapes import load
+from ..records.shapes import load_sections
 from ..stats.starvation import MAX_UNPLACED, OWN_PROCESSES, is_starved
 from ..text.units import dimension
 from .blame import Fact, facts_of, holding, is_of_test_bed
@@ -67,7 +67,7 @@ def why_invalid(
     lag = _generator_reason(row, measurements, audit, check, measured, verdict)
     if verdict == "pass" and not (lag or check.fails(measured.value)):
         return ""
-    table, run_audit = Causes(measurements), load(RunAudit, as_dict(audit))
+    table, run_audit = Causes(measurements), load_sections(RunAudit, as_dict(audit))
     miss, run = table.miss(vars(row)), table.measurements
     suspicions: list[Suspicion] = []
     if verdict != "pass" and not row.size:

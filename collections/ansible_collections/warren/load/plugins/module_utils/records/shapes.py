@@ -261,6 +261,16 @@ def load(kind: type[_Loaded], data: object) -> _Loaded:
     return t.cast(_Loaded, _root(t.cast(type, kind)).load(data))
 
 
+def load_sections(kind: type[_Loaded], data: t.Mapping[str, object]) -> _Loaded:
+    """Like load(), but leave out each top-level section that has another shape. ``kind`` must require none."""
+    sections = dict(data)
+    while True:
+        try:
+            return load(kind, sections)
+        except Damaged as damage:
+            del sections[str(damage.path[0])]
+
+
 @functools.cache
 def _root(kind: type) -> Shape:
     return shape_of(kind)

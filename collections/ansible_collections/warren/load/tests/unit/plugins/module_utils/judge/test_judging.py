@@ -8,7 +8,7 @@ import re
 import typing as t
 
 import pytest
-from hypothesis import given
+from hypothesis import example, given
 from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils.judge.conclusion import VERDICTS
@@ -705,6 +705,8 @@ JUNK = st.recursive(
 
 
 @given(JUNK, JUNK)
+@example({"latency": [], "create": {"failed": 1}}, None)
+@example({"create": {"failed": 1}}, {"test_bed": 1})
 def test_whatever_was_measured_every_row_gets_a_verdict(measurements, audit):
     rows = load_rows([{**LATENCY, "each": "read"}, FAILED, SIZE])
     result = judge(measurements, audit, rows, scale="small")
