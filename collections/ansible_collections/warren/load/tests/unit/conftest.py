@@ -13,8 +13,8 @@ import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.ansible_glue import shell
 
-hypothesis.settings.register_profile("untimed", deadline=None)
-hypothesis.settings.load_profile("untimed")
+hypothesis.settings.register_profile("seeded", deadline=None, derandomize=True)
+hypothesis.settings.load_profile("seeded")
 
 # Each worker keeps all tests and their imports in memory. At the default threshold, it scans them far too often.
 gc.set_threshold(50_000)
