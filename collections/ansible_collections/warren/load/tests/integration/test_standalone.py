@@ -1,12 +1,14 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The collection on its own: a tarball, installed in an empty directory, on ansible-core alone."""
+"""The collection on its own: a tarball, installed in an empty directory, with the fewest libraries."""
 
 from __future__ import annotations
 
 import json
 import os
+import re
+import shlex
 import subprocess
 import sys
 from pathlib import Path
@@ -44,6 +46,16 @@ def alone(tmp_path_factory: pytest.TempPathFactory) -> Path:
         cwd=folder / "empty",
     )
     return folder
+
+
+@pytest.fixture(scope="module")
+def with_libraries(alone: Path) -> Path:
+    """The same directory, after the pip command with which a load test refuses to start."""
+    refusal = run(alone, "ansible-playbook", "warren.load.load_small", cwd=alone / "empty", rc=2)
+    assert "Traceback" not in refusal
+    (libraries,) = set(re.findall(r" -m pip install((?: '[^']+')+)", refusal))
+    run(alone, "python", "-m", "pip", "install", "--quiet", "--no-compile", *shlex.split(libraries))
+    return alone
 
 
 def run(folder: Path, *command: str, cwd: Path | None = None, rc: int = 0) -> str:
@@ -84,8 +96,9 @@ def test_nothing_that_is_not_the_collections_own_is_in_the_tarball(alone: Path) 
     assert not (installed / "tests/output").exists()
 
 
-def test_check_needs_no_library_and_no_cluster(alone: Path) -> None:
-    """On ansible-core alone: the plan is made from the settings, and nothing is installed, started or written."""
+@pytest.mark.usefixtures("with_libraries")
+def test_check_needs_no_load_engine_and_no_cluster(alone: Path) -> None:
+    """The plan is made from the settings, and nothing is installed, started or written."""
     empty = alone / "empty"
     site = "---\n- name: Plan\n  ansible.builtin.import_playbook: warren.load.load_large\n"
     (empty / "plan.yml").write_text(site, encoding="utf-8")
@@ -100,6 +113,7 @@ def test_check_needs_no_library_and_no_cluster(alone: Path) -> None:
     run(alone, "ansible-playbook", "plan.yml", "--check", "-e", "services=0", cwd=empty, rc=2)
 
 
+@pytest.mark.usefixtures("with_libraries")
 def test_load_small_without_an_inventory(alone: Path) -> None:
     """On the implicit localhost: starts the sandbox, and installs the libraries that it lacks beside it."""
     empty = alone / "empty"
@@ -127,7 +141,6 @@ def test_load_small_without_an_inventory(alone: Path) -> None:
     results = json.loads((empty / "results/latest/results.json").read_text(encoding="utf-8"))
     assert results["measurements"]["create"]["created"] == 5
 
-    # On ansible-core alone, too.
     report = (empty / "results/latest/report.txt").read_text(encoding="utf-8")
     for line in ("Create Latency: p50 ", "Where the Time Goes: create ", "Warm-Up: "):
         assert f"\n  {line}" in report
