@@ -15,7 +15,7 @@ import typing as t
 
 from ..api.known_defects import SEEN
 from ..records.measurements.tree import Measurements
-from ..records.shapes import load_sections
+from ..records.shapes import load, load_sections
 from . import cause_evidence, cause_table, row_defaults
 from .cause_evidence import CauseCase, Miss, Seen
 from .model import Judgement, as_dict
@@ -63,9 +63,10 @@ class Causes:
     """The table of causes, applied to a run's measurements and to the judgements of its misses."""
 
     def __init__(self, measurements: t.Mapping[str, object], missed: t.Sequence[t.Mapping[str, object]] = ()) -> None:
-        if not isinstance(measurements, Measurements):
-            measurements = load_sections(Measurements, measurements)  # users of the module judge bring their own
-        self.measurements = measurements
+        # Users of the module judge bring their own sections.
+        self.measurements = (
+            measurements if isinstance(measurements, Measurements) else load_sections(Measurements, measurements)
+        )
         self.missed = missed
 
     def miss(self, entry: t.Mapping[str, object]) -> Miss:
