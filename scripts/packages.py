@@ -10,7 +10,7 @@ versions that the requirements allow are installed. A package with a different h
 
     .venv/bin/python scripts/packages.py --update
 
-updates constraints.txt: the newest versions that are a week old, for all supported Pythons and systems.
+updates constraints.txt: the newest versions that are a week old, for all supported systems.
 """
 
 from __future__ import annotations
@@ -27,10 +27,13 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 COLLECTION = "collections/ansible_collections/warren/load"
 CONSTRAINTS = ROOT / "constraints.txt"
-OLDEST_PYTHON = "3.11"
+OLDEST_PYTHON = "3.15"
 OLDEST_ON_HOSTS = "3.10"
-# Later versions have no wheel for Intel Macs, so constraints.txt has a second pin for them.
-INTEL_MACS = 'cryptography<49; sys_platform == "darwin" and platform_machine == "x86_64"'
+# Later versions have no wheel for Intel Macs. Without the second line, uv would pin the older one for every system.
+INTEL_MACS = """\
+cryptography<49; sys_platform == "darwin" and platform_machine == "x86_64"
+cryptography>=49; sys_platform != "darwin" or platform_machine != "x86_64"
+"""
 # ansible-core imports what current versions of cryptography warn about, in every run.
 NO_WARNING = 'import warnings; warnings.filterwarnings("ignore", "DSA is deprecated")\n'
 # A user cannot delete the folders that root creates. So in a user's environment, root writes no bytecode, and has its
