@@ -69,7 +69,7 @@ def default_owner() -> str:
     """Return the default owner of new cloud hosts, in the form `<user>.<hostname>`."""
     try:
         user = getpass.getuser()
-    except (KeyError, OSError):
+    except KeyError, OSError:
         user = str(os.getuid())
     return f"{user}.{socket.gethostname().partition('.')[0]}"
 

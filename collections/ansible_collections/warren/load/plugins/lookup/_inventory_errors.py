@@ -77,7 +77,7 @@ class LookupModule(LookupBase):
     def _configures_plugin(self, file: str) -> bool:
         try:
             content = self._loader.load_from_file(file, cache="none")
-        except (AnsibleError, OSError):
+        except AnsibleError, OSError:
             return False
         return isinstance(content, dict) and "plugin" in content
 

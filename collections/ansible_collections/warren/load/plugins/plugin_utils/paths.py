@@ -39,7 +39,7 @@ def collection_version() -> str:
     try:
         manifest = json.loads((Path(COLLECTION) / "MANIFEST.json").read_bytes())
         return str(manifest["collection_info"]["version"])
-    except (OSError, ValueError, KeyError, TypeError):
+    except OSError, ValueError, KeyError, TypeError:
         pass
     try:
         match = re.search(r"^version: *(\S+)", (Path(COLLECTION) / "galaxy.yml").read_text("utf-8"), re.MULTILINE)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The CPU time in which load-small packs, compiles and imports modules in the sandbox. Needs Python 3.12."""
+"""The CPU time in which load-small packs, compiles and imports modules in the sandbox."""
 
 from __future__ import annotations
 
@@ -11,7 +11,6 @@ import tempfile
 from collections import Counter
 from pathlib import Path
 
-from ansible_collections.warren.load.tests.benchmark.goals import NOT_AT_HAND
 from ansible_collections.warren.load.tests.benchmark.playbooks import SHORT_RUN, run
 from ansible_collections.warren.load.tests.benchmark.releases import Figures, compare
 
@@ -32,7 +31,4 @@ def measure() -> Figures:
 
 
 if __name__ == "__main__":
-    if sys.version_info < (3, 12):
-        print("skipped: needs Python 3.12 or later")
-        sys.exit(NOT_AT_HAND)
     sys.exit(compare(measure, LIMITS))

@@ -31,7 +31,7 @@ def machine() -> str:
     """What the figures were taken on."""
     try:
         cpu = next(line for line in Path("/proc/cpuinfo").read_text().splitlines() if line.startswith("model name"))
-    except (OSError, StopIteration):
+    except OSError, StopIteration:
         cpu = f": {platform.processor() or platform.machine()}"
     load = os.getloadavg()[0]
     return f"{os.cpu_count()} x{cpu.partition(':')[2]}, load {load:.1f} before, Python {platform.python_version()}"

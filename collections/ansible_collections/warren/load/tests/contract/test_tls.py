@@ -98,7 +98,7 @@ def test_only_the_leaf_is_sent(world: World) -> None:
     with pytest.raises(ssl.SSLCertVerificationError, match="unable to"):
         context.wrap_socket(world.first.connect(world.first.api_address))
     with shake_hands(world) as tls:
-        chain = tls._sslobj.get_unverified_chain()  # type: ignore[attr-defined]  # public from Python 3.13 on
+        chain = tls.get_unverified_chain()
     assert len(chain) == 1
 
 
@@ -156,7 +156,7 @@ def test_plaintext_to_a_tls_port_is_unavailable(world: World) -> None:
         answer = b""
         try:
             answer = plain.recv(64)
-        except (TimeoutError, ConnectionError):
+        except TimeoutError, ConnectionError:
             pass
         assert answer[3:4] != b"\x04"  # no SETTINGS frame
 

@@ -306,7 +306,7 @@ class Place:
         try:
             files = sorted(self.state.rglob("runs/*/status.json"), key=lambda path: path.stat().st_mtime_ns)
             return t.cast("dict[str, t.Any]", json.loads(files[-1].read_text(encoding="utf-8"))) if files else {}
-        except (OSError, ValueError):
+        except OSError, ValueError:
             return {}  # a run removes what an earlier one left, and writes its own again
 
     def locks(self) -> list[Path]:

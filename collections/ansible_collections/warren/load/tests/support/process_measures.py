@@ -33,7 +33,7 @@ def _loading(function, *kinds):
     """Return ``function``, with its first arguments loaded as ``kinds``."""
 
     def call(*arguments, **options):
-        return function(*itertools.chain(map(load, kinds, arguments), arguments[len(kinds) :]), **options)
+        return function(*itertools.chain(map(load, kinds, arguments, strict=False), arguments[len(kinds) :]), **options)
 
     return call
 

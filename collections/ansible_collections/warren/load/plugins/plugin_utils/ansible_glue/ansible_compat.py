@@ -46,22 +46,18 @@ if t.TYPE_CHECKING:
     from ansible.playbook import task as tasks
     from ansible.plugins.callback import CallbackBase
     from ansible.vars.hostvars import HostVars
-    from typing_extensions import TypeAliasType
 
-    # These are Any at run time. Unlike a plain alias, this kind cannot be called or given to isinstance().
-    AggregateStats = TypeAliasType("AggregateStats", stats.AggregateStats)
-    Block = TypeAliasType("Block", block.Block)
-    CallbackTaskResult = TypeAliasType("CallbackTaskResult", task_result.CallbackTaskResult)
-    DataLoader = TypeAliasType("DataLoader", dataloader.DataLoader)
-    Host = TypeAliasType("Host", hosts.Host)
-    IncludedFile = TypeAliasType("IncludedFile", included_file.IncludedFile)
-    InventoryData = TypeAliasType("InventoryData", data.InventoryData)
-    Play = TypeAliasType("Play", plays.Play)
-    Playbook = TypeAliasType("Playbook", playbooks.Playbook)
-    Task = TypeAliasType("Task", tasks.Task)
-else:
-    AggregateStats = Block = CallbackTaskResult = DataLoader = Host = IncludedFile = t.Any
-    InventoryData = Play = Playbook = Task = t.Any
+# For annotations only: these are never evaluated, and cannot be called or given to isinstance().
+type AggregateStats = stats.AggregateStats
+type Block = block.Block
+type CallbackTaskResult = task_result.CallbackTaskResult
+type DataLoader = dataloader.DataLoader
+type Host = hosts.Host
+type IncludedFile = included_file.IncludedFile
+type InventoryData = data.InventoryData
+type Play = plays.Play
+type Playbook = playbooks.Playbook
+type Task = tasks.Task
 
 NEWEST_TESTED = (2, 22)
 CHANGED = (ImportError, AttributeError, TypeError)  # what a moved name or a new signature raises

@@ -37,7 +37,7 @@ def compiled(path: str, source: bytes, cache: str) -> CodeType:
             file.seek(0)
             try:
                 code: CodeType = marshal.loads(file.read())
-            except (EOFError, ValueError):
+            except EOFError, ValueError:
                 code = compile(source, path, "exec", dont_inherit=True)
                 file.truncate(0)
                 file.write(marshal.dumps(code))

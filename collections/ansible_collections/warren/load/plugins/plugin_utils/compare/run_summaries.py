@@ -106,7 +106,7 @@ def merge_equivalent_hosts(records: t.Iterable[RunSummary]) -> t.Iterator[RunSum
         equivalent_runs = (
             old
             for old in earliest_runs
-            if len(old.hosts) == len(run.hosts) and all(map(Machine.is_equivalent, old.hosts, run.hosts))
+            if len(old.hosts) == len(run.hosts) and all(map(Machine.is_equivalent, old.hosts, run.hosts, strict=True))
         )
         if run.hosts and (earliest := next(equivalent_runs, None)):
             merged = run.conditions | {"hosts": earliest.conditions["hosts"]}

@@ -17,7 +17,7 @@ def display_path(folder: Path) -> str:
     """Format a path for display. A path below the current directory is made relative to it."""
     try:
         return str(folder.relative_to(Path.cwd()))
-    except (ValueError, OSError):
+    except ValueError, OSError:
         return str(folder)
 
 

@@ -41,7 +41,7 @@ def is_importable(name: str) -> bool:
     """Return whether Python can import the module ``name``. Returns False also if a parent package is missing."""
     try:
         return importlib.util.find_spec(name) is not None
-    except (ImportError, ValueError):
+    except ImportError, ValueError:
         return False
 
 
@@ -51,7 +51,7 @@ def collection_version(name: str) -> str:
         folder = importlib.import_module(f"ansible_collections.{name}").__path__[0]
         with open(os.path.join(folder, "MANIFEST.json"), encoding="utf-8") as stream:
             return str(json.load(stream)["collection_info"]["version"])
-    except (ImportError, OSError, ValueError, LookupError):
+    except ImportError, OSError, ValueError, LookupError:
         return ""
 
 

@@ -381,6 +381,6 @@ def running_mutating_commands() -> list[str]:
     argv = ["ps", "-x", "-o", "args="] if sys.platform == "darwin" else ["ps", "-x", "-o", "args=", "ww"]
     try:
         output = subprocess.run(argv, capture_output=True, text=True, timeout=10, check=False).stdout
-    except (OSError, subprocess.SubprocessError):
+    except OSError, subprocess.SubprocessError:
         return []
     return [line.strip() for line in output.splitlines() if _MUTATING_COMMAND.search(line)]

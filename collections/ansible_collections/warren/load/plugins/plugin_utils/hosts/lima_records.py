@@ -75,7 +75,7 @@ def read_lines(text: str) -> tuple[list[dict[str, object]], list[str]]:
             continue
         try:
             parsed = json.loads(line)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             unreadable.append(line)
             continue
         parts = parsed if isinstance(parsed, list) else [parsed]

@@ -234,7 +234,7 @@ def _last_error(log: str) -> str:
         try:
             entry = json.loads(line)
             message, level = str(entry["msg"]), entry["level"]
-        except (ValueError, KeyError, TypeError, RecursionError):  # a truncated line, or output of another program
+        except ValueError, KeyError, TypeError, RecursionError:  # a truncated line, or output of another program
             continue
         if level in ("error", "fatal", "panic"):
             return log_lines.format_line(f"{message}: {entry['error']}" if entry.get("error") else message)

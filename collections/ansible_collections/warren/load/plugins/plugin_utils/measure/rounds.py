@@ -10,7 +10,6 @@ A value that one round lacks is incomplete, so that the others cannot pass for i
 
 from __future__ import annotations
 
-import typing as t
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 
@@ -24,8 +23,6 @@ from ...module_utils.records.step import StepRecord
 from ...module_utils.stats.summaries import number
 
 Row = dict[str, object]
-Kind = t.TypeVar("Kind")
-Number = t.TypeVar("Number", int, float)
 # How the keys of create and await are merged.
 ADDED = (
     *("services", "created", "found", "failed", "ambiguous", "left_out", "attempts", "retries", "duration", "stalled"),
@@ -91,7 +88,7 @@ def _merge_measurements(rounds: list[Row]) -> Row:
     return merged
 
 
-def _column(kind: type[Kind], rounds: list[Row], name: str) -> list[Kind]:
+def _column[Kind](kind: type[Kind], rounds: list[Row], name: str) -> list[Kind]:
     """Return each round's value of a key. It is empty if the round has none."""
     return [load(kind, row.get(name) or {}) for row in rounds]
 
@@ -237,7 +234,7 @@ def duration_sort_key(figure: object) -> float:
     return -1.0 if value is None else value
 
 
-def _total(values: Iterable[Number | None]) -> Number | None:
+def _total[Number: (int, float)](values: Iterable[Number | None]) -> Number | None:
     """Return the sum of the values that were measured, or None if none was."""
     measured = [value for value in values if value is not None]
     return sum(measured) if measured else None

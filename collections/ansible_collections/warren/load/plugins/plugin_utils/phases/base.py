@@ -21,14 +21,6 @@ from .folding import FoldInput, InterruptedStep
 from .planned_load import Demand, PlannedLoad, ServiceBatch
 from .step import Step, StepOptions
 
-if t.TYPE_CHECKING:
-    from typing_extensions import TypeVar  # a default is new in Python 3.13
-
-    # Code that handles any phase passes it only what its own result_of() returned.
-    Result = TypeVar("Result", bound=Record, default=t.Any)
-else:
-    Result = t.TypeVar("Result")
-
 Arguments = dict[str, object]
 Span = tuple[float, float]
 """The shortest and the longest time, in seconds."""
@@ -48,7 +40,8 @@ class NoResult(Record):
     """The result of a phase that measures nothing itself."""
 
 
-class Phase(t.Generic[Result]):
+# The default is Any, because code that handles any phase passes it only what its own result_of() returned.
+class Phase[Result: Record = t.Any]:
     """The base class of all phases. A phase is a type of step that a scenario can use, such as `create` or `hold`.
 
     A subclass must set ``name``, ``title``, ``module`` and ``result``, and may override any of the other defaults.

@@ -10,6 +10,7 @@ import csv
 import heapq
 import io
 import itertools
+import typing as t
 
 from ...module_utils.api.rollout_rpcs import SCALE
 from ...module_utils.api.timers import cycles_seen
@@ -28,7 +29,7 @@ from ..results.file_masking import MAX_SAMPLES_BYTES
 from ..settings.cluster.inventory import abbreviate_names as some_hosts
 from ..settings.model import Settings
 from . import probe_services, timing
-from .base import NOTE, Arguments, Lines, Phase, Result
+from .base import NOTE, Arguments, Lines, Phase
 from .folding import InterruptedStep
 from .hold import MIN_STEADY_SECONDS, Hold, too_short_note
 from .step import StepOptions
@@ -45,7 +46,7 @@ class _Pace(Record):
     rate: Real = ABSENT
 
 
-class CallPhase(Phase[Result]):
+class CallPhase[Result: Record = t.Any](Phase[Result]):
     settings: tuple[str, ...] = (
         *(f"latency_{name}" for name in ("calls", "rate", "seconds", "arrivals", "methods", "warm_up")),
         *("give_up", "seed", "probe_services"),

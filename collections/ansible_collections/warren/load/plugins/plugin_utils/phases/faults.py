@@ -17,6 +17,7 @@ from ...module_utils.records.measurements.calls import PeriodCalls
 from ...module_utils.records.measurements.faults import FaultStepResult
 from ...module_utils.records.measurements.resources import Resources
 from ...module_utils.records.measurements.tree import Measurements
+from ...module_utils.records.record import Record
 from ...module_utils.text.units import number
 from ..measure.entries import Entry, fact, main_fact
 from ..measure.faults import fault_episodes, fault_exits, fault_restarts
@@ -24,7 +25,7 @@ from ..results.model import Results
 from ..settings import fault_plans
 from ..settings.model import Settings
 from .audit_writes import write_entries
-from .base import NOTE, Lines, Phase, PlanRemark, Result
+from .base import NOTE, Lines, Phase, PlanRemark
 from .folding import FoldInput
 from .planned_load import PlannedLoad, StepError
 from .step import Step, StepOptions
@@ -149,7 +150,7 @@ def is_steady(options: StepOptions) -> bool:
     return "fault" in options["step"] and options["step"]["fault"]["steady"]
 
 
-class FaultPhase(Phase[Result]):
+class FaultPhase[Result: Record = t.Any](Phase[Result]):
     """The base class of the phases `faults`, `probe` and `recovery`, which signal each other through files."""
 
     beside: t.Literal["may", "must", "never"] = "must"

@@ -59,7 +59,7 @@ def find_earlier_capture(folders: Iterable[Path], rows: list[Capture]) -> Earlie
                 and _host_time(row) < began[row.host]
                 and FILE.fullmatch(row.file)
             ]
-        except (OSError, ValueError):
+        except OSError, ValueError:
             continue
         if any(row.profile == "heap" for row in matches):
             candidates.append((max(_host_time(row) - began[row.host] for row in matches), Earlier(folder, matches)))

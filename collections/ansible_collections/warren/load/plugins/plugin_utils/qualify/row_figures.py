@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import typing as t
 from collections.abc import Callable, Iterable, Mapping, Sequence
 
 from ...module_utils.api.known_defects import ABSENT, LOST_UPDATES
@@ -19,10 +18,8 @@ from .parts import LOAD, OUTAGE, SERVICES, WORKER_LOSS
 
 Runs = Sequence[Measurements]
 
-T = t.TypeVar("T")
 
-
-def total(items: Iterable[T], *counts: Callable[[T], float | None]) -> int:
+def total[T](items: Iterable[T], *counts: Callable[[T], float | None]) -> int:
     """Return the sum of the counts that were measured."""
     return sum(int(count(item) or 0) for item in items for count in counts)
 

@@ -42,7 +42,7 @@ def settings(extra_vars: t.Mapping[str, object]) -> dict[str, object]:
         if is_setting and not is_secret(name) and name.removeprefix(PREFIX) not in RISKY:
             try:
                 by_name[str(name)] = json.loads(json.dumps(value))
-            except (TypeError, ValueError):
+            except TypeError, ValueError:
                 continue
     return by_name
 

@@ -61,6 +61,6 @@ def parse_timestamp(value: object) -> datetime.datetime | None:
         if re.fullmatch(r"\d+(\.\d+)?", text):
             return datetime.datetime.fromtimestamp(float(text), datetime.UTC)
         parsed = datetime.datetime.fromisoformat(text)
-    except (ValueError, OverflowError, OSError):
+    except ValueError, OverflowError, OSError:
         return None
     return parsed if parsed.tzinfo else parsed.replace(tzinfo=datetime.UTC)

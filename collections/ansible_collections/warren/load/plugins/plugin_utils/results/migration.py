@@ -166,7 +166,7 @@ def _offer(command: str) -> Row:
             for word in shlex.split(command)[3::2]:
                 name, _equals, value = word.partition("=")
                 arguments.update(json.loads(word) if word.startswith("{") else {name: value})
-        except (ValueError, RecursionError):  # it was cut short, or is damaged
+        except ValueError, RecursionError:  # it was cut short, or is damaged
             return {}
         return {"offer": "profile-view", "arguments": arguments}
     if "warren.load.cleanup" in command:

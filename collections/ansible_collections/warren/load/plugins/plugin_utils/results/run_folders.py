@@ -175,7 +175,7 @@ def unlink_previous_results(home: Path, *, junit: bool) -> list[str]:
         try:
             path.unlink()
             removed.append(path.name)
-        except (FileNotFoundError, NotADirectoryError):
+        except FileNotFoundError, NotADirectoryError:
             continue
         except OSError as error:
             raise ResultsError(

@@ -39,7 +39,7 @@ def real_name(name: str, host_variables: Variables) -> str:
             for option in _OPTIONS
         )
         return _ask_ssh(name, (str(program), *(word for text in options for word in shlex.split(text or ""))))
-    except (AnsibleError, OSError, ValueError, subprocess.TimeoutExpired):
+    except AnsibleError, OSError, ValueError, subprocess.TimeoutExpired:
         return name  # the login reports what is wrong
 
 

@@ -31,7 +31,6 @@ from ..results.model import PlanData, RunJudgement
 from ..settings.model import MonitoredProcess
 from .reserve import NO_SPACE, Reserve
 
-T = t.TypeVar("T")
 Result = dict[str, t.Any]
 """What a module returned."""
 
@@ -163,7 +162,7 @@ class AbortCause(t.TypedDict):
     remedy: str
 
 
-class FileMapping(MutableMapping[str, T]):
+class FileMapping[T](MutableMapping[str, T]):
     """A mapping with one file for each key, so that processes can write different keys at the same time.
 
     A write that finds no space releases ``reserve``, and is tried once more.
@@ -217,7 +216,7 @@ class Lifetime:
     CHECK, RUN, LOAD = "check", "run", "load"
 
 
-class StoredValue(t.Generic[T]):
+class StoredValue[T]:
     """A descriptor that stores one attribute of RunState in its own file."""
 
     def __init__(self, lifetime: str, default: T) -> None:

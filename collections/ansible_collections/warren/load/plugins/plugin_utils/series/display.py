@@ -72,7 +72,7 @@ class SeriesDisplay:
             _last_words().write_text(f"{self._name:<{NAME_WIDTH}} {clean(text)}\n", encoding="utf-8")
         try:
             yield
-        except (Exception, KeyboardInterrupt):  # in a worker, Ctrl-C raises Ended
+        except Exception, KeyboardInterrupt:  # in a worker, Ctrl-C raises Ended
             _last_words().unlink(missing_ok=True)
             raise
         _last_words().unlink(missing_ok=True)

@@ -28,8 +28,6 @@ from . import inheritance, supervisor
 from .display import SeriesDisplay
 from .driver import RunSpec, SeriesProgress
 
-Key = t.TypeVar("Key")
-
 _PROMPTS = {
     "ask_vault_pass": "--vault-password-file",
     "ask_pass": "--connection-password-file",
@@ -110,7 +108,7 @@ class _Supervisor(t.NamedTuple):
     unfinished_line: bytearray
 
 
-class Supervisors(contextlib.ExitStack, t.Generic[Key]):
+class Supervisors[Key](contextlib.ExitStack):
     """The supervisors of the jobs in flight. When the ``with`` block ends, they stop and clean up in the background."""
 
     def __init__(self) -> None:

@@ -5,7 +5,7 @@
 """Logs the CPU time that goes into module starts, in every Python that has this folder on its PYTHONPATH.
 
 Each line of the file $START_COSTS has a kind, a module and CPU seconds. "pack" is the time in which the controller
-builds a module. "start" is all that the module's process uses before its own work begins. Needs Python 3.12.
+builds a module. "start" is all that the module's process uses before its own work begins.
 """
 
 import os

@@ -63,7 +63,7 @@ def trace_gains(folder: Path, changes: Sequence[Change]) -> list[Gain]:
     saving = all(change.verdict == FASTER for change in changes)
     try:
         base, new = (_read(folder / side) for side in (("new", "base") if saving else ("base", "new")))
-    except (OSError, ValueError, LookupError):
+    except OSError, ValueError, LookupError:
         return []
     gains: list[Gain] = []
     for change in changes:

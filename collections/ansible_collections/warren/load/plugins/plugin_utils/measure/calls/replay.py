@@ -32,7 +32,6 @@ if t.TYPE_CHECKING:
 
     from ....module_utils.generator.checks.writes import Write, WrittenService
 
-_Event = t.TypeVar("_Event", bound=ev.Event)
 
 ROUTINE = ("record", "runtime")  # the kinds of entry that a long history leaves out first
 MAX_IDS = 2
@@ -56,7 +55,7 @@ class Replay:
         self.ledger = Ledger(events)
         self.history = container_history.RunHistory(events)
 
-    def of_kind(self, kind: type[_Event]) -> list[_Event]:
+    def of_kind[Kind: ev.Event](self, kind: type[Kind]) -> list[Kind]:
         return [event for event in self._events if isinstance(event, kind)]
 
     @functools.cached_property

@@ -30,8 +30,6 @@ PACKAGE = re.compile(r"((?:.*/)?[^/.:]+)(?:\.|::)[^/]*")
 
 HOST_AND_PATH = re.compile(r"^(?:[\w.-]+/)+(?=[^./]+\.)")  # the import path prefix that pprof omits in its graphs
 
-Key = t.TypeVar("Key", bound="Hashable")
-
 
 class CostRow(t.NamedTuple):
     """The cost of a function or package.
@@ -90,7 +88,7 @@ class SampleGroup(t.NamedTuple):
     labels: tuple[Label, ...]
 
 
-class _Graph(t.Generic[Key]):
+class _Graph[Key: Hashable]:
     """A call graph with flat, cumulative and edge costs, keyed by any frame attribute (like graph.go's newGraph)."""
 
     def __init__(self, profile: Profile, index: int, keys: Callable[[Location], list[Key]]) -> None:
@@ -156,12 +154,12 @@ def lines(location: Location) -> list[tuple[str, str, int]]:
     return [(frame.function, frame.file, frame.line) for frame in location.frames]
 
 
-def innermost(keys: Callable[[Location], list[Key]]) -> Callable[[Sample], Iterable[Key]]:
+def innermost[Key: Hashable](keys: Callable[[Location], list[Key]]) -> Callable[[Sample], Iterable[Key]]:
     """Return a callback that maps a sample to the key of its innermost frame, for flat values."""
     return lambda sample: keys(sample.stack[0])[:1] if sample.stack else []
 
 
-def all_frame_keys(keys: Callable[[Location], list[Key]]) -> Callable[[Sample], Iterable[Key]]:
+def all_frame_keys[Key: Hashable](keys: Callable[[Location], list[Key]]) -> Callable[[Sample], Iterable[Key]]:
     """Return a callback that maps a sample to the keys of all its frames, for cumulative values."""
     return lambda sample: {key for location in sample.stack for key in keys(location)}
 

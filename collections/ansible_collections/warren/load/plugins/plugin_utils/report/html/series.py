@@ -169,7 +169,7 @@ class ChartedRun:
             try:
                 due = float(intended or sent)
                 time, took = float(origin or fallback_origin) - run_start + due, (float(done) - due) * 1e3
-            except (TypeError, ValueError):
+            except TypeError, ValueError:
                 continue
             if not 0 <= took < LONGEST_RUN * 1e3 or abs(time) > LONGEST_RUN:
                 continue

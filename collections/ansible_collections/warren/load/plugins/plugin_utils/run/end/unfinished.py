@@ -217,6 +217,6 @@ def _read_and_delete(path: Path) -> Document:
     try:
         content = untrusted.clean(untrusted.load_json(untrusted.read_file(path)))
         path.unlink()
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return {}
     return content if isinstance(content, dict) else {}

@@ -346,7 +346,7 @@ def _parse_measurements(raw_measurements: object) -> dict[str, object]:
             raise ValueError(f"gives {name} the unit {reprlib.repr(unit)}: use one of {', '.join(UNITS)}.")
         try:
             amount = math.nan if isinstance(value, bool) or value is None else float(value)
-        except (TypeError, ValueError, OverflowError):
+        except TypeError, ValueError, OverflowError:
             amount = math.nan
         if not math.isfinite(amount):
             raise ValueError(f"has no number for {name}: give a number, or {{value: NUMBER, unit: UNIT}}.")

@@ -106,7 +106,7 @@ def nearest_owner(path: str) -> tuple[str, int]:
     """Return the longest part of an absolute path that we can see, and the uid of its owner."""
     try:
         return path, os.stat(path).st_uid
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return nearest_owner(os.path.dirname(path))
 
 

@@ -33,7 +33,7 @@ def keeps_former_folder(former: str, current: str) -> bool:
         if not (state_folder.check(former) and state_folder.created_by_us(former)):
             return False
         return not os.path.lexists(current) or (_has_running_nodes(former) and not _has_running_nodes(current))
-    except (state_folder.StateFolderError, OSError):
+    except state_folder.StateFolderError, OSError:
         return False
 
 
@@ -44,7 +44,7 @@ def choose_file(former: str, current: str) -> str:
     """
     try:
         return former if not os.path.lexists(current) and state_folder.has_file(former) else current
-    except (state_folder.StateFolderError, OSError):
+    except state_folder.StateFolderError, OSError:
         return current
 
 

@@ -38,8 +38,6 @@ _SYNTAX_HINTS = {  # maps a regex for the start of a line to a hint about that c
     r"```": "this is a Markdown fence: remove the line.",
 }
 
-_Value = t.TypeVar("_Value")
-
 
 class YamlError(Exception):
     """A YAML file is invalid. The message gives the file, the line and how to fix the problem."""
@@ -112,7 +110,7 @@ def line_of(container: object, key: object = None) -> int:
     return container.lines.get(key, container.line) if isinstance(container, _Located) else 1
 
 
-def match_keyword(value: _Value, keywords: Iterable[str]) -> str | _Value:
+def match_keyword[Value](value: Value, keywords: Iterable[str]) -> str | Value:
     """Return the word in ``keywords`` that matches ``value`` case-insensitively, or ``value`` if there is none."""
     return next((word for word in keywords if word.lower() == str(value).lower()), value)
 

@@ -12,13 +12,13 @@ import json
 import lzma
 import os
 import shutil
-import subprocess
 import sys
 import threading
 import time
 import urllib.error
 import urllib.request
 from collections.abc import Iterator
+from compression import zstd
 from pathlib import Path
 from typing import Any
 
@@ -353,15 +353,7 @@ def test_a_complete_image_does_not_stand_in_for_an_incomplete_one(tmp_path: Path
         registry.Images(str(store.write(tmp_path / "a.tar", *entries, **{"manifest.json": listed, "c": b"{}"})))
 
 
-def zstd(content: bytes) -> bytes:
-    if sys.version_info >= (3, 14):
-        return pytest.importorskip("compression.zstd").compress(content)
-    if not shutil.which("zstd"):
-        pytest.skip("zstd not installed")
-    return subprocess.run(["zstd", "-c"], input=content, capture_output=True, check=True).stdout
-
-
-@pytest.mark.parametrize("compress", [gzip.compress, bz2.compress, lzma.compress, zstd])
+@pytest.mark.parametrize("compress", [gzip.compress, bz2.compress, lzma.compress, zstd.compress])
 def test_an_archive_may_be_compressed(serve: Any, tmp_path: Path, compress: Any) -> None:
     archive = docker(tmp_path / "images.tar", {"a": LAYER})
     compressed = compress(archive.read_bytes())
