@@ -10,7 +10,7 @@ VENV := .venv
 # Relative, since the path of the checkout may hold anything.
 BIN := $(VENV)/bin
 
-# Which Python makes .venv: the one given, else the newest on PATH that will do (scripts/find-python).
+# Which Python makes .venv: the one given, else one on PATH that will do (scripts/find-python).
 PYTHON ?=
 
 # Runs and tests use the tools of .venv, and no Python or Ansible of the caller's own.
@@ -42,11 +42,8 @@ help:
 	@echo "make test         quick linters, the quick unit tests and one load test"
 	@echo "make test-rest    the other checks and tests that CI runs"
 	@echo "make test ONLY=unit,molecule   parts of both: $(AREAS)"
-	@echo "make test ONLY=second-leg      unit tests and one load test on the oldest Python at hand"
 	@echo "make contract WARREN_BINARY=PATH   the contract suite against the real Warren program"
-	@echo "make test-long    what takes too long for CI; PART=contract, survival, clouds, hosts, manual, molecule, pythons or runs for one part"
-	@echo "make test-second-leg       all tests on the oldest Python at hand"
-	@echo "make test-pythons lint and sanity on the oldest and the newest supported Python, pylint on those between"
+	@echo "make test-long    what takes too long for CI; PART=contract, survival, clouds, hosts, manual, molecule or runs for one part"
 	@echo "make test ONLY=macos           unit, contract and survival tests in a stand-in for macOS; needs root on Linux"
 	@echo "make benchmark    counts, error rates, and costs beside the previous release; set WARREN_BINARY for all"
 	@echo "make confusion    how often verdicts are right, with and without defects: updates tests/benchmark/README.md"
@@ -75,13 +72,13 @@ $(RUN_READY) $(TEST_READY):
 	"$$python" -Bc '' 2>/dev/null || python=$$(PYTHONDONTWRITEBYTECODE=1 scripts/find-python) && \
 	"$$python" -B scripts/as_caller.py $(MAKE) --silent --no-print-directory $@
 else
-# .made holds the folder it was made in: a virtual environment does not survive a move.
-ifneq ($(shell cat $(VENV)/.made 2>/dev/null),$(CURDIR))
+# .made holds the folder it was made in: a virtual environment does not survive a move. One whose Python is too old, or gone, is replaced too.
+ifneq ($(shell { scripts/find-python $(BIN)/python >/dev/null && cat $(VENV)/.made; } 2>/dev/null),$(CURDIR))
 .PHONY: $(VENV)/.made
 endif
 $(VENV)/.made:
 	@rm -rf $(VENV) $(OR_ADVISE)
-	@python="$(PYTHON)"; [ -n "$$python" ] || python=$$(PATH="$$CALLERS_PATH" scripts/find-python) && \
+	@python=$$(PATH="$$CALLERS_PATH" scripts/find-python "$(PYTHON)") && \
 	echo "==> making $(VENV) with $$python" && \
 	"$$python" -m venv $(VENV)
 	@# If a run with sudo created it, later runs without sudo could not write there.
@@ -130,7 +127,7 @@ ONLY ?= test
 # The recipes use exec so that a SIGTERM to make reaches the script, which then stops everything that the tests started.
 AREAS := lint sanity unit contract integration survival molecule
 
-.PHONY: test check $(AREAS) benchmark confusion fuzz test-rest test-long test-kills test-second-leg test-pythons
+.PHONY: test check $(AREAS) benchmark confusion fuzz test-rest test-long test-kills
 test: $(TEST_READY)
 	@exec $(BIN)/python $(RUN_SESSIONS) $(ONLY)
 
@@ -149,12 +146,6 @@ test-long: $(TEST_READY)
 
 test-kills: $(TEST_READY)
 	@$(BIN)/python -m nox -s kills -- $(ARGS)
-
-test-second-leg: $(TEST_READY)
-	@exec scripts/second-leg $(RUN_SESSIONS) $(filter-out lint,$(AREAS))
-
-test-pythons: $(TEST_READY)
-	@exec $(BIN)/python $(RUN_SESSIONS) lint sanity other-pythons
 
 .PHONY: format
 format: $(TEST_READY)

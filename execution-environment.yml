@@ -8,14 +8,14 @@
 version: 3
 images:
   base_image:
-    name: quay.io/fedora/fedora:42
+    name: quay.io/fedora/fedora:45  # the first whose python3 is 3.15
 additional_build_files:
   - src: collections/ansible_collections/warren/load
     dest: warren
 dependencies:
   # Fedora's image has no Python, and ansible-builder needs it before it installs the `system` packages.
   python_interpreter: {package_system: python3, python_path: /usr/bin/python3}
-  ansible_core: {package_pip: ansible-core>=2.19}
+  ansible_core: {package_pip: ansible-core>=2.22}
   ansible_runner: {package_pip: ansible-runner>=2.4}
   galaxy:
     collections:

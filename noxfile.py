@@ -8,7 +8,6 @@ core busy run alone, because clusters miss deadlines if they wait long for a CPU
 from __future__ import annotations
 
 import os
-import re
 import shutil
 import subprocess
 import sys
@@ -32,22 +31,6 @@ TIMEOUT, LONG_TIMEOUT = 600, 1800
 # These integration tests start first. If one started last, it would still be running while the other cores are idle.
 SLOW_FILES = ("test_containers", "test_scenarios", "test_ssh_journey")
 UNIT = ("scripts", f"{TESTS}/unit")
-# Unit tests that can fail on the oldest Python alone. These folders test code that builds on ansible-core or asyncio,
-VERSION_DEPENDENT_FOLDERS = {
-    "action",
-    "actions",
-    "ansible_glue",
-    "api",
-    "callback",
-    "engine",
-    "inventory",
-    "lookup",
-    "run",
-}
-# and these imports show that a file elsewhere does, or that it inspects Python's own objects.
-VERSION_DEPENDENT_CODE = re.compile(
-    r"^(from|import) (ansible\b|\S+\.support\.runs |\.interface )|version_info", re.MULTILINE
-)
 JOURNEY = f"{TESTS}/integration/test_standalone.py"
 # The parts of `make test-long`. Integration tests that no part names belong to long-runs.
 LONG_INTEGRATION = {
@@ -73,14 +56,12 @@ LONG_INTEGRATION = {
         *("macos_controller", "ordinary_account", "ssh_guide", "workflows"),
     ),
 }
-NOT_AT_HAND = 77  # exit code of scripts/second-leg, scripts/with-python and a benchmark that cannot run here
-SUPPORTED_PYTHONS = ("3.11", "3.12", "3.13", "3.14", "3.15")  # as in scripts/find-python and .ci/run
+NOT_AT_HAND = 77  # exit code of a benchmark that cannot run here
 
 
 def pytest(session: nox.Session, *arguments: str, prefix: Sequence[str] = (), timeout: int = TIMEOUT) -> None:
     """Runs tests. What failed ones printed is in the JUnit file; scripts/run_sessions.py shows the end of it."""
-    name = os.environ.get("JUNIT_NAME", session.name)
-    junit = [f"--junitxml={ROOT}/.cache/logs/{name}.xml", "-ojunit_family=xunit1", "-ojunit_logging=all"]
+    junit = [f"--junitxml={ROOT}/.cache/logs/{session.name}.xml", "-ojunit_family=xunit1", "-ojunit_logging=all"]
     quiet = ["-q", "-rfE", "--tb=short", "--show-capture=no", "-ojunit_log_passing_tests=false"]
     # If the timeout's signal does not end a test, its worker exits. A restarted worker would run that test again.
     hung = [f"--timeout={timeout}", f"-ofaulthandler_timeout={timeout + 120}", "-ofaulthandler_exit_on_timeout=true"]
@@ -156,18 +137,6 @@ def unit_slow(session: nox.Session) -> None:
     unit_tests(session, *UNIT, "-m=slow")
 
 
-@nox.session(name="unit-versions", python=False, allow_parallel=False)
-def unit_versions(session: nox.Session) -> None:
-    """The unit tests whose result can depend on the version of Python or ansible-core."""
-    files = [
-        str(file.relative_to(ROOT))
-        for file in sorted((ROOT / TESTS).glob("unit/**/test_*.py"))
-        if VERSION_DEPENDENT_FOLDERS.intersection(file.relative_to(ROOT / TESTS).parts)
-        or VERSION_DEPENDENT_CODE.search(file.read_text("utf-8"))
-    ]
-    unit_tests(session, *files)
-
-
 @nox.session(python=False, tags=["rest"], allow_parallel=False)
 def contract(session: nox.Session) -> None:
     """What the simulator must have in common with Warren; with WARREN_BINARY=PATH against the real program too."""
@@ -217,61 +186,6 @@ def molecule(scenario: str) -> None:
 
 for file in sorted(ROOT.glob("molecule/*/molecule.yml"), reverse=True):
     molecule(file.parent.name)
-
-
-def on_oldest_python(session: nox.Session, *selection: str) -> None:
-    """Runs nox with ``selection`` on the oldest Python at hand, and thus with an older ansible-core."""
-    python = "scripts/second-leg"
-    if subprocess.call([python, "-c", ""]) == NOT_AT_HAND:
-        session.skip("there is no older Python at hand")
-    command = [python, "scripts/clean_environment.py", "nox", *selection, *session.posargs]
-    session.run(*command, env={"JUNIT_NAME": session.name})
-
-
-@nox.session(name="oldest-sanity", python=False, tags=["rest"])
-def oldest_sanity(session: nox.Session) -> None:
-    """On the oldest Python, every file compiles, every plugin imports, and ansible-doc shows every page."""
-    on_oldest_python(session, "-s", "sanity", "--", "--test=compile", "--test=import", "--test=ansible-doc")
-
-
-@nox.session(name="oldest-tests", python=False, tags=["rest"], allow_parallel=False)
-def oldest_tests(session: nox.Session) -> None:
-    """On the oldest Python, the unit tests that depend on versions, and one load test."""
-    on_oldest_python(session, "-s", "unit-versions", "molecule-load-small", "--")
-
-
-@nox.session(name="second-leg", python=False, tags=["long", "long-pythons"], allow_parallel=False)
-def second_leg(session: nox.Session) -> None:
-    """On the oldest Python, all unit tests and one load test."""
-    on_oldest_python(session, "-s", "unit", "molecule-load-small", "--")
-
-
-def on_other_python(version: str, part: str, *selection: str) -> None:
-    """Defines the session PART-VERSION, which runs nox with ``selection`` on that Python.
-
-    Results can differ: each Python gets the newest ansible-core that supports it, with that release's sanity checks,
-    and pylint infers types from the source of the standard library.
-    """
-    tags = ["long", "long-pythons", "other-pythons"]
-
-    # ansible-lint runs alone: it uses all cores, and shares its virtual environment with sanity on the same Python.
-    @nox.session(name=f"{part}-{version}", python=False, tags=tags, allow_parallel=part != "lint")
-    def session_on_python(session: nox.Session) -> None:
-        python = ["scripts/with-python", version]
-        if subprocess.call([*python, "-c", ""]) == NOT_AT_HAND:
-            session.skip(f"Python {version} is not installed")
-        session.run(*python, "scripts/clean_environment.py", "nox", *selection)
-
-
-for other in SUPPORTED_PYTHONS:
-    if other == PYTHON:
-        continue
-    if other in (SUPPORTED_PYTHONS[0], SUPPORTED_PYTHONS[-1]):
-        on_other_python(other, "sanity", "-s", "sanity")
-        # Of the linters, only ansible-lint depends on the version. Checking just the collection halves its time.
-        on_other_python(other, "lint", "-s", "ansible-lint", "--", COLLECTION)
-    else:
-        on_other_python(other, "sanity", "-s", "sanity", "--", "--test", "pylint")
 
 
 @nox.session(python=False, allow_parallel=False)

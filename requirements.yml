@@ -1,6 +1,6 @@
 ---
 # Collections that the cloud inventories need beside warren.load itself (which lies in collections/); all else needs none of them. The `ansible`
-# package from PyPI brings all three, but on Python 3.11 its hetzner.hcloud is too old. Lower bounds only.
+# package from PyPI brings all three. Lower bounds only.
 # Their Python libraries: boto3; requests and python-dateutil; requests and google-auth.
 collections:
   - name: amazon.aws

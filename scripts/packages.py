@@ -27,7 +27,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 COLLECTION = "collections/ansible_collections/warren/load"
 CONSTRAINTS = ROOT / "constraints.txt"
-OLDEST_PYTHON = "3.15"
+PYTHON = (ROOT / ".python-version").read_text(encoding="utf-8").strip()
 OLDEST_ON_HOSTS = "3.10"
 # Later versions have no wheel for Intel Macs. Without the second line, uv would pin the older one for every system.
 INTEL_MACS = """\
@@ -128,7 +128,7 @@ def update(uv: list[str], env: dict[str, str]) -> int:
     command += ["--exclude-newer", "7 days"]
     command += ["--generate-hashes", "--no-annotate", "--custom-compile-command", "make constraints"]
     tests = [f"{COLLECTION}/tests/{name}requirements.txt" for name in ("", "lint-")]
-    everything = ["--universal", "--python-version", OLDEST_PYTHON, "--output-file", str(CONSTRAINTS)]
+    everything = ["--universal", "--python-version", PYTHON, "--output-file", str(CONSTRAINTS)]
     everything += ["requirements.txt", *tests, "-"]
     done = subprocess.run([*command, *everything], cwd=ROOT, env=env, input=INTEL_MACS, text=True, check=False)
     return done.returncode or pin_host_libraries(command, env)

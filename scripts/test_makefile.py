@@ -5,11 +5,21 @@ from __future__ import annotations
 import os
 import shutil
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
 
 ROOT = Path(__file__).resolve().parent.parent
+FILES = (
+    "Makefile",
+    ".python-version",
+    "constraints.txt",
+    "requirements.txt",
+    "scripts/find-python",
+    "scripts/packages.py",
+)
+NEXT_PYTHON = f"3.{sys.version_info.minor + 1}"
 # A fake Python: it prints its arguments, and creates virtual environments with copies of itself.
 PYTHON = """#!/bin/sh
 echo "asked: $*"
@@ -24,7 +34,7 @@ def checkout(tmp_path: Path) -> Path:
     folder.mkdir()
     folder.chmod(0o777)
     (folder / "scripts").mkdir()
-    for name in ("Makefile", "constraints.txt", "requirements.txt", "scripts/packages.py"):
+    for name in FILES:
         shutil.copy(ROOT / name, folder / name)
     requirements = "collections/ansible_collections/warren/load/requirements.txt"
     (folder / requirements).parent.mkdir(parents=True)
@@ -48,6 +58,23 @@ def test_the_virtual_environment_is_made_once(checkout: Path) -> None:
     assert "asked" not in make(checkout, "setup", "PYTHON=./python")
     moved = checkout.rename(checkout.with_name("another one"))
     assert "asked: -m venv .venv" in make(moved, "setup", "PYTHON=./python")
+
+
+def test_a_virtual_environment_whose_python_is_too_old_is_replaced(checkout: Path) -> None:
+    make(checkout, "setup", "PYTHON=./python")
+    (checkout / ".venv/bin/python").unlink()
+    (checkout / ".venv/bin/python").symlink_to(sys.executable)
+    assert "asked" not in make(checkout, "setup", "PYTHON=./python")
+    (checkout / ".python-version").write_text(f"{NEXT_PYTHON}\n", encoding="utf-8")
+    assert "asked: -m venv .venv" in make(checkout, "setup", "PYTHON=./python")
+
+
+def test_a_given_python_that_is_too_old_is_refused(checkout: Path) -> None:
+    (checkout / ".python-version").write_text(f"{NEXT_PYTHON}\n", encoding="utf-8")
+    with pytest.raises(subprocess.CalledProcessError) as failed:
+        make(checkout, "setup", f"PYTHON={sys.executable}")
+    assert failed.value.stderr.startswith(f"{sys.executable} is not Python {NEXT_PYTHON} or later")
+    assert not (checkout / ".venv").exists()
 
 
 def test_make_stops_if_there_is_no_python(checkout: Path) -> None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import re
 import signal
 import subprocess
 import sys
@@ -95,8 +94,8 @@ def test_the_end_names_the_failures_and_counts() -> None:
 def test_the_end_shows_the_command_that_failed_in_a_nested_run() -> None:
     failure = ["nox > Command uv pip install x failed with exit code 2:", "error: Failed to fetch"]
     commands = run_sessions.failed_commands(["all is well\n", "\n".join(failure)])
-    lines = run_sessions.summary([Outcome("lint-3.11", 1, 0, {"lint-3.11": "why"})], 1, commands).splitlines()
-    assert lines[-5:-2] == [*failure, "FAILED lint-3.11: lint-3.11"]
+    lines = run_sessions.summary([Outcome("lint", 1, 0, {"lint": "why"})], 1, commands).splitlines()
+    assert lines[-5:-2] == [*failure, "FAILED lint: lint"]
 
 
 def test_the_duration_rounds_up_to_a_whole_minute() -> None:
@@ -112,31 +111,16 @@ def test_every_part_that_make_names_exists() -> None:
     known = run_sessions.known_sessions()
     for name in ("test", "check", "lint", "sanity", "unit", "contract", "integration", "survival", "molecule", "long"):
         assert run_sessions.chosen([name], known), name
-    assert "second-leg" not in run_sessions.chosen(["test"], known)
-    assert run_sessions.chosen(["second-leg"], known) == ["second-leg"]
+    assert "macos" not in run_sessions.chosen(["test"], known)
+    assert run_sessions.chosen(["macos"], known) == ["macos"]
 
 
 def test_the_two_targets_of_ci_run_every_part_once() -> None:
     known = run_sessions.known_sessions()
     first, rest = (run_sessions.chosen([name], known) for name in ("test", "rest"))
     parts = ["lint", "sanity", "unit-quick", "unit-slow", "contract", "integration", "survival", "molecule"]
-    assert sorted(first + rest) == sorted(run_sessions.chosen([*parts, "oldest-sanity", "oldest-tests"], known))
+    assert sorted(first + rest) == sorted(run_sessions.chosen(parts, known))
     assert (first[0], first[-2:]) == ("journey", ["collect", "unit-quick"])
-
-
-def test_ci_lints_once_and_the_long_tests_check_every_other_python() -> None:
-    root = Path(run_sessions.__file__).parents[1]
-    supported = set(re.findall(r"python(3\.\d+)", (root / "scripts/find-python").read_text(encoding="utf-8")))
-    script = (root / ".ci/run").read_text(encoding="utf-8")
-    assert {min(supported), max(supported)} <= set(re.findall(r"for version in (.*); do", script)[0].split())
-    parts = [name.removeprefix("test-") for name in re.findall(r"exec make --keep-going (.*)", script)[0].split()]
-    sessions = run_sessions.chosen(parts, run_sessions.known_sessions())
-    others = supported - {f"{sys.version_info.major}.{sys.version_info.minor}"}
-    ends = others & {min(supported), max(supported)}
-    expected = {"second-leg", *(f"sanity-{version}" for version in others), *(f"lint-{version}" for version in ends)}
-    assert {name for name in sessions if name.startswith(("sanity", "lint"))} == {"sanity"}
-    assert set(run_sessions.chosen(["long-pythons"], run_sessions.known_sessions())) == expected
-    assert set(run_sessions.chosen(["long"], run_sessions.known_sessions())) > expected
 
 
 @pytest.mark.slow

@@ -22,8 +22,8 @@ jobs:
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
         with:
           python-version: |
+            3.9
             3.10
-            3.11
             3.15
       - name: Run the checks and tests
         # Without root, it cannot install programs, and fails on the tests that are then skipped.
@@ -36,7 +36,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
-        with: {python-version: "3.15"}
+        with: {python-version-file: .python-version}
       - name: Load-test the simulator
         run: make load-small
       - name: Run the quick tests

@@ -42,12 +42,12 @@ runs:
     - name: Look for Python
       id: own
       shell: bash
-      run: python3 -c 'import ensurepip, sys; sys.version_info < (3, 11) or print(f"python-path={sys.executable}")' >>"$GITHUB_OUTPUT" 2>/dev/null || true
+      run: python3 -c 'import ensurepip, sys; sys.version_info < (3, 15) or print(f"python-path={sys.executable}")' >>"$GITHUB_OUTPUT" 2>/dev/null || true
     - name: Set up Python
       id: python
       if: steps.own.outputs.python-path == ''
       uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
-      with: {python-version: "3.12", update-environment: false}
+      with: {python-version: "3.15", update-environment: false}
     - name: Run the load test
       id: run
       shell: bash

@@ -19,7 +19,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with: {persist-credentials: false}
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
-        with: {python-version: "3.12"}
+        with: {python-version: "3.15"}
       - name: Set up Ansible
         run: make setup
       - name: Build the collection
@@ -44,7 +44,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with: {persist-credentials: false}
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
-        with: {python-version: "3.12"}
+        with: {python-version: "3.15"}
       - name: Set up ansible-builder
         run: make setup && .venv/bin/python scripts/packages.py ansible-builder
       - name: Resolve the base image to its digest

@@ -12,22 +12,16 @@ import subprocess
 import sys
 from pathlib import Path
 
-import pytest
-
 from ansible_collections.warren.load.tests.support.documented import REPOSITORY
 from ansible_collections.warren.load.tests.support.plays import for_playbook
 from ansible_collections.warren.load.tests.support.yaml_files import read_yaml
 
 COLLECTION = Path(__file__).resolve().parents[2]
-NEWEST_PYTHON = (3, 13)  # that the oldest ansible-core supports
 
 
 def install(venv: Path, version: str) -> None:
-    """Make a virtual environment with this ansible-core, on the oldest Python at hand."""
-    python = subprocess.check_output([REPOSITORY / "scripts/find-python", "--oldest"], text=True).strip()
-    if subprocess.call([python, "-c", f"import sys; sys.exit(sys.version_info[:2] > {NEWEST_PYTHON})"]):
-        pytest.skip(f"there is no older Python at hand, which ansible-core {version} needs")
-    subprocess.run([python, "-m", "venv", "--without-pip", venv], check=True)
+    """Make a virtual environment with this ansible-core."""
+    subprocess.run([sys.executable, "-m", "venv", "--without-pip", venv], check=True)
     pip = [sys.executable, "-m", "pip", "--python", str(venv / "bin/python"), "install", "--quiet", "--no-compile"]
     subprocess.run([*pip, f"ansible-core=={version}", "-r", COLLECTION / "requirements.txt"], check=True)
 

@@ -3,6 +3,6 @@ galaxy_info:
   author: warren.load contributors
   description: Create, list and remove hosts for a Warren cluster on Hetzner Cloud
   license: GPL-3.0-or-later
-  min_ansible_version: "2.19"
+  min_ansible_version: "2.22"
   galaxy_tags: [benchmark, loadtest, cloud]
 dependencies: []

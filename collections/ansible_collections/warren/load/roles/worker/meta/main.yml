@@ -3,6 +3,6 @@ galaxy_info:
   author: warren.load contributors
   description: Start and stop real Warren workers
   license: GPL-3.0-or-later
-  min_ansible_version: "2.19"
+  min_ansible_version: "2.22"
   galaxy_tags: [benchmark, loadtest, orchestration]
 dependencies: []

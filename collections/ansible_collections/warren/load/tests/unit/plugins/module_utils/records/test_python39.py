@@ -4,12 +4,7 @@
 """Nodes evaluate the annotations of records, and may have Python 3.9."""
 
 import ast
-import os
-import shutil
-import subprocess
 from pathlib import Path
-
-import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.records import record
 
@@ -57,22 +52,6 @@ def test_python_39_can_evaluate_every_field():
     files = list(Path(record.__file__).parent.rglob("*.py"))
     assert len(files) > 10
     assert {path.name: found for path in files if (found := too_new(path.read_text()))} == {}
-
-
-def find_python39():
-    """Return a Python 3.9 on PATH, or among pyenv's versions if its shims are there."""
-    folders = (Path(folder) for folder in os.get_exec_path() if folder.endswith("/shims"))
-    of_pyenv = (str(python) for shims in folders for python in shims.parent.glob("versions/3.9.*/bin/python3.9"))
-    return next(of_pyenv, None) or shutil.which("python3.9")
-
-
-def test_a_node_with_python_39_loads_records_and_samples(tmp_path):
-    python = find_python39()
-    if not python or subprocess.call([python, "-c", ""], stderr=subprocess.DEVNULL):
-        pytest.skip("no older Python: python3.9 is not on PATH")
-    script = Path(__file__).parents[4] / "support/bare_node.py"
-    done = subprocess.run([python, "-IBS", script, tmp_path], capture_output=True, text=True, check=False)
-    assert (done.returncode, done.stderr) == (0, "")
 
 
 def test_what_python_39_cannot_evaluate_is_found():
