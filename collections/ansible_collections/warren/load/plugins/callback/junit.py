@@ -128,7 +128,7 @@ PHASE_OF = {
 PHASES_OF_EVERY_RUN = ("preflight", "plan", "cleanup", "resources", "judge", "report")
 RESULTS_DIR = "warren_load_results_dir"
 _VERDICT_ACTIONS = ("ansible.builtin.fail", "ansible.builtin.assert", "fail", "assert", "_fail")
-_MASKED = "$REDACTED$"  # the placeholder that ansible-core 2.22 puts in task results in place of vaulted values
+_MASKED = "$REDACTED$"  # the placeholder that Ansible puts in task results in place of vaulted values
 _MAX_TEXT_LENGTH = 10_000  # maximum characters of a test case's message or details
 
 

@@ -24,9 +24,6 @@ import urllib.request
 from pathlib import Path
 
 import pytest
-from ansible.module_utils.compat.version import LooseVersion
-
-from ansible_collections.warren.load.plugins.plugin_utils.hosts.cloud_hosts import CLOUDS, collection_version
 
 from . import documented
 from .worlds import COLLECTION
@@ -69,9 +66,6 @@ def needs(collection: str, *modules: str) -> pytest.MarkDecorator:
     except ModuleNotFoundError:
         there = False
     lacks += [] if there else [f"collection {collection}"]
-    minimum = next((cloud.minimum_version for cloud in CLOUDS.values() if cloud.collection == collection), "0")
-    if not lacks and LooseVersion(version := collection_version(collection) or minimum) < LooseVersion(minimum):
-        return pytest.mark.skip(reason=f"this Python's ansible package has {collection} {version}, which is refused")
     return pytest.mark.skipif(bool(lacks), reason=f"{', '.join(lacks)} not installed (tests/requirements.txt)")
 
 

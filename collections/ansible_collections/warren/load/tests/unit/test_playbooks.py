@@ -86,35 +86,6 @@ def test_a_fault_run_has_the_stages_in_the_order_of_load_yml():
         assert [stage for stage in dict.fromkeys(stages_of(path)) if stage in order] == order
 
 
-def imported_files(path: Path) -> list[str]:
-    return re.findall(r"import_tasks: (\S+)", path.read_text(encoding="utf-8"))
-
-
-def test_an_included_file_imports_by_paths_relative_to_itself() -> None:
-    """ansible-core 2.19.0 crashes if it does not find such an import beside the file, and looks further up."""
-    collection = PLAYBOOKS.parent
-    included = {
-        tasks / name
-        for tasks in collection.glob("roles/*/tasks")
-        for path in tasks.rglob("*.yml")
-        for name in re.findall(r"include_tasks: (\S+\.yml)", path.read_text(encoding="utf-8"))
-    }
-    for path in collection.glob("plugins/plugin_utils/**/*.py"):  # stages and phases name the file to include next
-        included |= {LOAD_TASKS / name for name in re.findall(r'"([\w/]+\.yml)"', path.read_text(encoding="utf-8"))}
-    included = set(filter(Path.exists, included))
-    assert {"step.yml", "task_file.yml", "end_steps.yml"} <= {path.name for path in included}
-
-    waiting, elsewhere = sorted(included), []
-    while waiting:
-        path = waiting.pop()
-        for name in imported_files(path):
-            if (path.parent / name).exists():
-                waiting.append(path.parent / name)
-            else:
-                elsewhere.append(f"{path.relative_to(collection)}: {name}")
-    assert elsewhere == []
-
-
 def test_tasks_ask_the_run_for_exactly_the_values_that_it_has() -> None:
     """Ansible evaluates some of these lookups only in a red run, or with `keep`."""
     paths = [*PLAYBOOKS.glob("*.yml"), *PLAYBOOKS.parent.glob("roles/**/*.yml")]

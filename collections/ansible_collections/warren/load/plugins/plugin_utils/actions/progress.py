@@ -100,7 +100,7 @@ class _Job:
         return None
 
 
-class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
+class ProgressAction(ReachingAction):
     """Base class for action plugins that run a module and show its progress. A subclass sets ``phase``."""
 
     phase = ""

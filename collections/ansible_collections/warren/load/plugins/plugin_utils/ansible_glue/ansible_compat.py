@@ -11,14 +11,12 @@ for each new ansible-core release, and then raise NEWEST_TESTED.
 from __future__ import annotations
 
 import contextlib
-import dataclasses
 import importlib
 import inspect
 import json
 import operator
 import os
 import re
-import shlex
 import sys
 import typing as t
 from collections.abc import Callable, Iterable, Iterator, Mapping
@@ -238,12 +236,10 @@ def launch_script(import_name: str, module_args: dict[str, object]) -> bytes:
         "module_fqn": import_name,
         "modlib_path": os.path.normpath(f"{COLLECTION}/../../.."),
         "extensions": {},
+        "secrets": module_common._secrets._secret_masker.secrets_in_json(params),
         "init_globals": None,
     }
-    signature = inspect.signature(importlib.import_module(LOADER).run_module)
-    if "secrets" in signature.parameters:  # since ansible-core 2.22
-        arguments["secrets"] = module_common._secrets._secret_masker.secrets_in_json(params)
-    signature.bind(**arguments)
+    inspect.signature(importlib.import_module(LOADER).run_module).bind(**arguments)
     # Ansible keeps its packed modules in that folder too, and deletes it when the playbook ends.
     cache = str(constants.DEFAULT_LOCAL_TMP)
     return os.fsencode(
@@ -255,23 +251,6 @@ def launch_script(import_name: str, module_args: dict[str, object]) -> bytes:
     )
 
 
-class QuotedAsyncPython(ActionBase):
-    def _configure_module(self, *args: t.Any, **kwargs: t.Any) -> t.Any:
-        """Build the module. For an async task, launch Python through sh if the interpreter's path needs quoting.
-
-        This works around ansible-core 2.19, which splits such a path into words.
-        """
-        configured = super()._configure_module(*args, **kwargs)
-        with contextlib.suppress(*CHANGED, ValueError):
-            module, path = configured
-            python = (module.shebang or "").removeprefix("#!")
-            if self._task.async_val and shlex.quote(python) != python:
-                # This header is both a shell script that starts Python, and a Python string literal. pip does the same.
-                head = f"#!/bin/sh\n''':'\nexec {shlex.quote(python)} \"$0\" \"$@\"\n'''\n".encode()
-                return dataclasses.replace(module, shebang="#!/bin/sh", b_module_data=head + module.b_module_data), path
-        return configured
-
-
 def module_result(action: ActionBase, output: str, decoded: dict[str, object]) -> dict[str, object]:
     """Parse a module's ``output`` as Ansible does, so that the module's warnings are shown.
 
@@ -279,9 +258,7 @@ def module_result(action: ActionBase, output: str, decoded: dict[str, object]) -
     """
     try:
         parsed = action._parse_returned_data({"stdout": output, "stderr": "", "rc": 0}, "legacy")
-        # The parsed result is a dict in ansible-core 2.19, and an object in 2.21.
-        result = parsed.as_result_dict(for_round_trip=True) if hasattr(parsed, "as_result_dict") else parsed
-        return with_crash_message(result)
+        return with_crash_message(parsed.as_result_dict(for_round_trip=True))
     except CHANGED:
         return {key: value for key, value in decoded.items() if not key.startswith("_ansible")}
 
@@ -494,8 +471,7 @@ def _module_of(task: Task) -> str:
     """Return the full name of a task's module, or its template. Raises AnsibleError if there is no such module."""
     if "{{" in task.action:  # Ansible warns if it is asked to resolve a template
         return str(task.action)
-    # Early releases of ansible-core 2.19 set resolved_action only when the task runs.
-    if not (module := task.resolved_action or task._resolve_action(task.action, mandatory=False)):
+    if not (module := task.resolved_action):
         raise AnsibleError(f"there is no module {task.action}", obj=task.get_ds())
     return str(module)
 

@@ -121,7 +121,7 @@ def _hostvars(task_vars: t.Mapping[str, object]) -> t.Mapping[str, t.Mapping[str
 def masked_verdict(result: CallbackTaskResult) -> str:
     """Return a task's original verdict line if Ansible has masked part of it, or else "".
 
-    ansible-core 2.22 masks every vaulted value in its output, even common words such as "pass" or "load". Scripts parse
+    Ansible masks every vaulted value in its output, even common words such as "pass" or "load". Scripts parse
     the verdict line, which contains no secret, so the callbacks print the original line themselves.
     """
     line = str(getattr(result.task, "args", {}).get("msg"))

@@ -10,8 +10,6 @@ from __future__ import annotations
 
 import re
 
-from ansible.plugins.loader import become_loader
-
 OTHER_USER = "log in as a user with that permission (ansible_user), or choose another ansible_become_method"
 PASSWORD = "give the right password with --ask-become-pass, or in ansible_become_password"
 SLOW_HOST = "raise ansible_ssh_timeout if the host is slow, or choose another ansible_become_method"
@@ -36,20 +34,7 @@ def is_prompt_timeout(error: str) -> bool:
 
 def remedy_for(reason: str) -> str:
     if is_prompt_timeout(reason):
-        if _ansible_answers_sudo_rs():
-            return SLOW_HOST
-        return (
-            "this ansible-core misses the password prompt of sudo-rs. If the host has sudo-rs, use the newest "
-            "ansible-core on Python 3.12 or later, or on Ubuntu set ansible_become_exe to sudo.ws. Otherwise "
-            f"{SLOW_HOST}"
-        )
+        return SLOW_HOST
     matching = (remedy for pattern, remedy in REMEDIES if re.search(pattern, reason, re.IGNORECASE))
     # Both sudos translate their messages.
     return next(matching, f"if a password is needed, add --ask-become-pass; otherwise {OTHER_USER}")
-
-
-def _ansible_answers_sudo_rs() -> bool:
-    """Return whether Ansible recognises its own prompt after sudo-rs has put it in brackets."""
-    plugin = become_loader.get("sudo")
-    plugin.prompt = "prompt"
-    return bool(plugin.check_password_prompt(b"[sudo: prompt] Password: "))

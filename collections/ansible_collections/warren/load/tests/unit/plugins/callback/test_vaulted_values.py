@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""ansible-core 2.22 masks vaulted values in what callbacks get and print."""
+"""Ansible masks vaulted values in what callbacks get and print."""
 
 from __future__ import annotations
 

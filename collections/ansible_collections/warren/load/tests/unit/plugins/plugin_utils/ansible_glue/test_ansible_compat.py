@@ -109,9 +109,10 @@ def test_private_use_is_found(source):
 
 
 ACTION = """
+from ansible.plugins.action import ActionBase
 from ansible_collections.warren.load.plugins.plugin_utils.ansible_glue import ansible_compat as compat
 
-class ActionModule(compat.QuotedAsyncPython):
+class ActionModule(ActionBase):
     _supports_async = True
 
     def run(self, tmp=None, task_vars=None):
@@ -211,14 +212,6 @@ def test_output_is_logged_again_after_a_failed_copy():
 @pytest.mark.parametrize(("file", "name"), [("async_wrapper.py", "ansible.modules.async_wrapper"), ("ping.py", None)])
 def test_only_ansibles_async_wrapper_is_run_unpacked(file, name):
     assert ansible_compat._import_name(f"{ansible_compat.ANSIBLE}/modules/{file}") == name
-
-
-def test_a_module_is_found_if_ansible_resolves_it_only_when_the_task_runs():
-    """ansible-core 2.19.0 does so."""
-    task = SimpleNamespace(
-        action="ping", resolved_action=None, _resolve_action=lambda name, mandatory: f"ansible.builtin.{name}"
-    )
-    assert ansible_compat._module_of(task) == "ansible.builtin.ping"
 
 
 def test_a_templated_module_is_accepted_without_a_warning(tmp_path, capfd):

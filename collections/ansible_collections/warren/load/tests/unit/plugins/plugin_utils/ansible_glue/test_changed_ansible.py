@@ -152,7 +152,7 @@ class Packing(ActionBase):
         return {}
 
 
-class Action(compat.QuotedAsyncPython, compat.UnpackedLocalModules, Packing):
+class Action(compat.UnpackedLocalModules, Packing):
     def _shares_installation(self, task_vars):
         return True
 
@@ -188,6 +188,6 @@ def test_a_module_is_packed_if_ansible_expects_another_type(configure, monkeypat
 def test_only_an_untested_release_gets_a_warning(monkeypatch):
     assert not compat.version_warnings(), "Review ansible_compat.py for this release, and raise NEWEST_TESTED."
     monkeypatch.setattr(compat, "NEWEST_TESTED", (2, 22))
-    for version, count in {"2.19.0": 0, "2.22.9": 0, "2.23.0.dev0": 1, "2.100.0": 1, "3.0.0b1": 1}.items():
+    for version, count in {"2.22.0": 0, "2.22.9": 0, "2.23.0.dev0": 1, "2.100.0": 1, "3.0.0b1": 1}.items():
         monkeypatch.setattr(compat, "ansible_version", version)
         assert len(compat.version_warnings()) == count

@@ -6,9 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible.release import __version__ as ansible_version
 
-from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster import become_advice
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster.inventory import Surroundings, login_errors
 
 
@@ -41,16 +39,7 @@ def test_the_advice_fits_the_reason(reason, start):
     assert advice(reason).startswith(start)
 
 
-def test_a_timeout_names_sudo_rs_only_if_ansible_misses_its_prompt():
+def test_a_timeout_is_put_down_to_a_slow_host():
     told = advice("Timeout (12s) waiting for privilege escalation prompt: Never share your password")
     assert "raise ansible_ssh_timeout" in told
     assert advice("Timed out waiting for become success or become password prompt") == told
-    assert ("Python 3.12 or later" in told) == ansible_version.startswith("2.19.")
-
-
-@pytest.mark.parametrize(
-    ("answers", "start"), [(True, "raise ansible_ssh_timeout"), (False, "this ansible-core misses")]
-)
-def test_a_missed_prompt_is_blamed_on_sudo_rs_only_if_ansible_cannot_answer_it(monkeypatch, answers, start):
-    monkeypatch.setattr(become_advice, "_ansible_answers_sudo_rs", lambda: answers)
-    assert advice("Timed out waiting for become success").startswith(start)
