@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 import math
+import typing as t
 from collections import Counter
 from collections.abc import Iterator
 
@@ -231,5 +232,7 @@ def _without_cpu_wait(row: ValidObjective, measured: Measured, wait_fraction: fl
     names = ("value", "low", "high", "largest")
     figures = {name: value for name in names if (value := getattr(measured, name)) is not None}
     timers = max(row.timers, measured.timers)
-    scaled = {name: min(value, timers) + max(0.0, value - timers) * factor for name, value in figures.items()}
+    scaled: dict[str, t.Any] = {
+        name: min(value, timers) + max(0.0, value - timers) * factor for name, value in figures.items()
+    }
     return dataclasses.replace(measured, **scaled)

@@ -78,7 +78,7 @@ def percentiles(run: ChartedRun) -> Iterator[Chart]:
     typical_count = statistics.median_low([len(latencies) for latencies in bins if latencies] or [0])
     tail, tail_q = ("p99", 0.99) if has_enough_samples(typical_count, 0.99) else ("max", 1.0)
     middle = [("p95", 0.95, base.TEAL)] if has_enough_samples(typical_count, 0.95) else []
-    data = []
+    data: list[Row] = []
     if reads:
         for name, share, color in (("p50", 0.5, base.BLUE), *middle, (tail, tail_q, base.ORANGE)):
             values = [max(quantile(latencies, share), MIN_PLOTTED_MS) if latencies else None for latencies in bins]
@@ -237,7 +237,7 @@ def distribution(run: ChartedRun) -> Iterator[Chart]:
     }
     if not ordered:
         return
-    data = []
+    data: list[Row] = []
     spare_colors = itertools.cycle((base.BLUE, base.ORANGE, base.PINK, base.BROWN, base.GRAY))
     for name, latencies in itertools.islice(ordered.items(), base.TABLE_ROWS):
         color = COLORS.get(name) or next(spare_colors)

@@ -225,7 +225,7 @@ class OtherGeneratorRelay(_Relay):
 
     def arguments(self, plan: Data, shares_host_with: Sequence[str]) -> Data:
         """Copy the certificates to the host, and return the module's arguments."""
-        arguments = plan | {"shares_host_with": list(shares_host_with)}
+        arguments: Data = plan | {"shares_host_with": list(shares_host_with)}
         for name in TRUST:
             if (file := self._lanes.file(self._event(name))).exists():
                 arguments[name] = f"{self._work_dir}/{name}"
