@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The table that decides whose fault something is: Warren's, the test bed's or the user's.
 
-Other code gathers facts about a failed start, an incident, a miss or a failed size of the capacity search, and calls
-decide(). The first row that is about that subject, and whose facts all hold, decides. Warren's fault is a `fail`, the
-test bed's makes a miss `invalid`, and the user's is an error. cause_table.py then says which of Warren's faults
+Other code gathers facts about a failed start, an incident, a phase, a miss or a failed size of the capacity search, and
+calls decide(). The first row that is about that subject, and whose facts all hold, decides. Warren's fault is a `fail`,
+the test bed's makes a miss `invalid`, and the user's is an error. cause_table.py then says which of Warren's faults
 explain each other.
 """
 
@@ -17,7 +17,7 @@ from collections.abc import Mapping
 
 from ..records.audit import BedFailure
 from .cause_evidence import Miss
-from .cause_table import HOLLOW, NEED_THE_API, NEED_WORKERS, SYMPTOM
+from .cause_table import HOLLOW, NEED_THE_API, NEED_WORKERS, PHASE, SYMPTOM
 
 # The failures of the test bed, as `audit.test_bed.kind` names them. An unproven fault has no row: it explains nothing.
 FULL_DISK, OWN_PROCESS, FOREIGN_SERVICES = "disk", "process", "foreign"
@@ -32,6 +32,7 @@ SETTING, THEIR_CLUSTER, FAULT = "setting", "their cluster", "fault"
 
 FAILED_START = Miss("a failed start")
 INCIDENT = Miss("an incident")  # a full disk, a lost host, or the exit of one of our processes
+UNFINISHED_WORK = Miss("a phase's unfinished work")
 
 
 class Party(enum.Enum):
@@ -98,10 +99,13 @@ class Fact(enum.Flag):
     CALLS_QUEUE = enum.auto()  # the workers gave up on a call for each goroutine that stayed
     LATE_WORKER = enum.auto()  # it missed several deadlines
     UNPLACED = enum.auto()  # for a minute, a replica got no container from a manager that answered
+    STRAY = enum.auto()  # containers were placed on a node that never existed
+    CANNOT_START = enum.auto()  # containers are missing because their starts failed, and not by a timeout
     SURPLUS = enum.auto()  # of containers that replace none
     HAD_FAULT = enum.auto()
     MET_WITHOUT_WAIT = enum.auto()  # without the managers' wait for a CPU, the value would not fail
     GENERATOR_LAGGED = enum.auto()  # enough to change the verdict
+    MISS_INVALID = enum.auto()  # an objective of the failed phase's family is invalid
 
     # At one size of the capacity search.
     MANAGER_WAITED = enum.auto()  # for a CPU, more than is noise
@@ -187,6 +191,9 @@ TABLE = (
     Blame((*NEED_WORKERS, "containers"), Fact.LIMITS_UNAPPLIED, TEST_BED, NO_LIMITS),
     Blame((SYMPTOM,), Fact.SERVICES_FOREIGN, TEST_BED, FOREIGN_SERVICES),
     Blame((SYMPTOM,), Fact.FAULT_ACTIVE, TEST_BED, NOT_UNDONE),
+    # A phase on a busy host. Its lack of CPU is stored, and can explain a miss, only if the first row applies.
+    Blame((UNFINISHED_WORK.name,), Fact.STARVED, TEST_BED, BUSY_HOST, Fact.UNPLACED | Fact.STRAY | Fact.CANNOT_START),
+    Blame((PHASE,), Fact.STARVED | Fact.MISS_INVALID, TEST_BED, BUSY_HOST),
     # A miss on a busy host. Calls pile up in a starved manager's memory, and late heartbeats replace containers.
     Blame(_UNFINISHED, Fact.STARVED_IN_ITS_PHASE, TEST_BED, BUSY_HOST),
     Blame(("resources.manager_rss_max",), Fact.STARVED_IN_AWAIT, TEST_BED, BUSY_HOST),

@@ -69,7 +69,7 @@ def _stands_alone(failure: RowFailure) -> bool:
 
 
 def _is_of_another_step(failure: RowFailure, root: RowFailure) -> bool:
-    """What one step did explains nothing that the step of another row did."""
+    """A row whose own step missed is red, even if that miss is told in one problem with another row's step."""
     both_have_steps = "step" in failure.miss and "step" in root.miss
     return both_have_steps and failure.part is root.part and failure.check is not root.check
 

@@ -87,8 +87,6 @@ def leading_objective(measurements: Measurements) -> str:
 
 def failed_outright(measurements: Measurements) -> bool:
     """Return whether containers are missing because they cannot start, with no sign that they only lacked time."""
-    if measurements.await_.stray:
-        return True
     failures = measurements.failed_starts
     return failures.is_cause and not any(_TIMEOUT.search(reason.text) for reason in failures.reasons[:1])
 

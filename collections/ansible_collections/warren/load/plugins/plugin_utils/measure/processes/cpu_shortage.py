@@ -1,11 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Flag the phases that did not finish while managers or hollow workers were starved of CPU.
-
-A flagged phase gets a ``cpu_shortage`` key that describes the evidence. Its unfinished work
-is then judged invalid rather than failed, because Warren might have finished it with enough CPU.
-"""
+"""Describe the CPU shortage of each phase that did not finish, if blame.py says that it can be the reason."""
 
 from __future__ import annotations
 
@@ -13,6 +9,7 @@ import math
 from collections.abc import Mapping
 
 from ....module_utils.api.timers import NODE_DOWN_AFTER
+from ....module_utils.judge.blame import NOTHING, UNFINISHED_WORK, Fact, holding, is_of_test_bed
 from ....module_utils.records.measurement import require, rows_at, text_at, tree_at, value_at
 from ....module_utils.records.measurements.processes import ProcessRow
 from ....module_utils.records.measurements.resources import Resources, SmallHost
@@ -56,16 +53,19 @@ def mark_cpu_shortages(
     """
     waits = cpu_waits.process_waits([*resources.managers, *resources.others], uncertainties)
 
-    def mark(phase: object, measured_by: object) -> object:
+    def mark(phase: object, measured_by: object, facts: Fact = NOTHING) -> object:
         shortage = _shortage_evidence(tree_at(measured_by), waits, caused_by_run=bool(resources.small_host))
-        return {**tree_at(phase), "cpu_shortage": shortage} if shortage else phase
+        unplaced_for = value_at(tree_at(measured_by), "unplaced_for") or 0.0
+        facts |= holding({Fact.STARVED: shortage, Fact.UNPLACED: unplaced_for >= MAX_UNPLACED})
+        return {**tree_at(phase), "cpu_shortage": shortage} if is_of_test_bed(UNFINISHED_WORK, facts) else phase
 
     def mark_loss(parent: dict[str, object], recovery: object) -> dict[str, object]:
         return {**parent, "loss": mark(parent["loss"], recovery)} if "loss" in parent else parent
 
     marked = mark_loss({name: mark(phase, phase) for name, phase in measurements.items()}, measurements.recovery)
-    if failed_starts.failed_outright(measurements):
-        marked["await"] = measurements.await_
+    if waited := measurements.await_:
+        facts = holding({Fact.STRAY: waited.stray, Fact.CANNOT_START: failed_starts.failed_outright(measurements)})
+        marked["await"] = mark(waited, waited, facts)
     if steps := measurements.steps:
         marked["steps"] = {
             key: mark_loss(tree_at(mark(step, step)), steps.get(text_at(step, "recovery_step"), measurements.recovery))
@@ -110,7 +110,7 @@ def _shortage_evidence(
     """Describe the CPU shortage during a phase that left work unfinished, or return "" if there was none."""
     was_late = bool(phase.get("missed_deadlines"))  # the hollow workers' statistics cover the whole run
     window = (0.0, math.inf) if was_late else _unfinished_phase_span(phase)
-    if window is None or (value_at(phase, "unplaced_for") or 0.0) >= MAX_UNPLACED:
+    if window is None:
         return ""
     # A brief CPU shortage can take workers down permanently, even if the host is idle afterwards.
     # If workers were late or lost, use the worst period of CPU waits instead of the mean over the phase.

@@ -10,6 +10,7 @@ import typing as t
 from collections.abc import Collection, Sequence
 
 from ....module_utils.judge import causes
+from ....module_utils.judge.blame import Fact, holding, is_of_test_bed
 from ....module_utils.judge.conclusion import conclude_with_reason
 from ....module_utils.judge.judging import Objectives
 from ....module_utils.judge.model import Judgement
@@ -104,7 +105,6 @@ def _defects_listed_as_fixed(measurements: Measurements, setup: Setup, others: S
 
 def _unexplained_phases(outcome: Outcome, judgements: Sequence[Judgement]) -> list[str]:
     """Return the names of the phases whose failure is an error of the run."""
-    # If a phase timed out for lack of CPU, its objective is already marked invalid, so do not report an error too.
     invalid_families = {causes.family(entry) for entry in judgements if entry["verdict"] == "invalid"}
     starved_phases = cpu_shortage.shortages_by_phase(outcome["measurements"])
     missed = {entry["id"] for entry in judgements if entry["verdict"] in ("fail", "invalid")}
@@ -113,8 +113,8 @@ def _unexplained_phases(outcome: Outcome, judgements: Sequence[Judgement]) -> li
         if "spoiled_by" in phase:  # a step must not be left out for a miss that the run does not have
             return phase["spoiled_by"] not in missed
         lacked_cpu = phase["name"] in starved_phases or "hollow" in starved_phases
-        was_starved = lacked_cpu and causes.phase_family(phase) in invalid_families
-        return phase["status"] == "failed" and not was_starved
+        facts = holding({Fact.STARVED: lacked_cpu, Fact.MISS_INVALID: causes.phase_family(phase) in invalid_families})
+        return phase["status"] == "failed" and not is_of_test_bed(causes.failed_phase(phase["name"]), facts)
 
     return [phase["name"] for phase in outcome["phases"] if is_error(phase)]
 
