@@ -76,7 +76,8 @@ class _Progress:
         changes = (event.to for event in self._events if isinstance(event, NodesChanged))
         status = {node: status for change in changes for node, status in change.items()}
         required = [] if self._run.fault else CollectedMeasurements(self._run).required_workers()
-        return Measurements(workers=LostWorkers(lost=sum(status.get(name) == "down" for name in required)))
+        down = sum(status.get(name) == "down" for name in required)
+        return Measurements(workers=LostWorkers(lost=max(0, down - self._run.settings["workers_to_spare"])))
 
     def extra_containers(self) -> Measurements:
         extra = invariants.check(self._events, {}, math.inf).containers_extra

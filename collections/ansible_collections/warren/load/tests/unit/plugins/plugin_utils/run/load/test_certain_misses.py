@@ -84,6 +84,11 @@ def test_a_certain_miss_skips_the_steps_that_it_would_spoil(play, trouble, spoil
     assert skipped(play(**trouble)) == spoiled
 
 
+def test_a_worker_that_the_run_can_spare_is_no_certain_miss(play):
+    """Only the end of the run shows whether its host is unreachable, which excuses it."""
+    assert skipped(play(events=[status("down")], facts={"cluster": {"workers_to_spare": 1}})) == []
+
+
 def test_every_step_runs_if_the_user_asks_for_that(play):
     assert skipped(play({"lost": 2, "settled": False}, [SECOND_ON_A_NODE], "manager", give_up=False)) == []
 
