@@ -16,7 +16,7 @@ import math
 import typing as t
 from collections import Counter
 
-from ...records.measurements.checks import Invariants
+from ...records.measurements.checks import ExampleKind, Invariants
 from ...records.record import ABSENT
 from ...records.run_names import index_of
 from ...text.units import pluralize, truncate_list
@@ -71,6 +71,7 @@ def check(
     """
     history = RunHistory(events, spread.listed if spread else None)
     totals: Counter[str] = Counter()
+    examples: dict[ExampleKind, list[str]]
     examples = {"lost": list(history.lost.values()), "undeleted": list(history.undeleted.values())}
     drops: list[tuple[float, int]] = []
     skipped: list[Slot] = []

@@ -15,12 +15,12 @@ import math
 import typing as t
 from collections import Counter, defaultdict
 
-from ...records.measurements.faults import AuditWritesResult, Canaries
+from ...records.measurements.faults import Anomaly, AuditWritesResult, Canaries
 from ...text.units import pluralize, truncate_list
 from .writes import ACKNOWLEDGED, AMBIGUOUS, REFUSED, WrittenService
 
 if t.TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
+    from collections.abc import Collection, Iterable, Sequence
 
 SHOWN = 20  # maximum service names listed in the results for each kind of defect
 
@@ -120,14 +120,14 @@ def of_canaries(canaries: Collection[WrittenService], outcome: WriteAudit | None
 
 def measurements(found: WriteAudit) -> AuditWritesResult:
     """Summarise a write audit for the results file: counts, and example service names for each kind of defect."""
-    defects = {
+    names_by_kind: dict[Anomaly, Sequence[str]] = {
         "lost": found.lost,
         "undeleted": found.undeleted,
         "doubled": found.doubled,
         "resurrected": found.resurrected,
         "unasked": found.unasked,
+        "resent_doubled": found.resent_doubled,
     }
-    names_by_kind = {**defects, "resent_doubled": found.resent_doubled}
     return AuditWritesResult(
         acknowledged=found.acknowledged,
         refused=found.refused,

@@ -18,7 +18,7 @@ from ...records.container_ids import nodes_of, service_histories
 from ...records.events import CleanedUp, CleanupBegins
 from ...records.measurements.checks import ReadBack
 from ...records.measurements.services import CleanupResult
-from ...records.record import ABSENT
+from ...records.record import ABSENT, NULL
 from ...records.run_containers import RunContainers
 from ...records.run_names import owning_run, run_id_of_canary, run_id_of_claim, run_id_of_node
 from ...records.unreadable import UnreadableTally
@@ -143,12 +143,12 @@ async def _inspect(
         await checks.compare_managers(options.run_id)
         if options._stop_timeout:
             retired = await checks.wait_for_stops(cleanup.services.values(), options._stop_timeout, options.run_id)
-            reporter.returned["_retired"] = retired
-            reporter.returned["_unreported"] = await checks.unreported_stops(retired) if retired else None
+            reporter.returned._retired = retired
+            reporter.returned._unreported = (await checks.unreported_stops(retired) if retired else None) or NULL
     if options.tell_containers:
-        reporter.returned["containers"] = _container_history(cleanup, reporter, checks)
+        reporter.returned.containers = _container_history(cleanup, reporter, checks)
     if _takes_measurements(options):
-        reporter.returned["_reported"] = checks.reported_running(hollow=not options.tell_containers)
+        reporter.returned._reported = checks.reported_running(hollow=not options.tell_containers)
 
 
 async def _clean_up(cluster: Cluster, cleanup: Cleanup, options: Options, reporter: Reporter) -> CleanupResult:

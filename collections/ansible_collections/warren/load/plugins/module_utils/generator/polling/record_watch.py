@@ -24,6 +24,7 @@ from ...api.hollow_nodes import SCHEDULABLE_ROLES
 from ...api.timers import HEARTBEAT
 from ...records import events as ev
 from ...records import journal
+from ...records.audit import PollingCost
 from ...records.container_ids import ContainerRecorder, nodes_of, service_histories
 from ...records.run_containers import ContainerTimes
 from ...records.run_names import run_id_of, run_id_of_failing
@@ -266,9 +267,9 @@ async def watch_records(cluster: Cluster, run_id: str, reporter: Reporter) -> As
         lasted = time.monotonic() - began
         for polled_at, reply in replies:
             changes.take(watched_records(decode_reply("ListContainers", reply).containers, run_id), polled_at)
-        reporter.audit["records"] = {
-            "looks": observer.looks,
-            "time": round(observer.time, 4),
-            "share": round(100 * observer.time / lasted, 3) if lasted else None,
-            "bytes": observer.bytes,
-        }
+        reporter.audit.records = PollingCost(
+            looks=observer.looks,
+            time=round(observer.time, 4),
+            share=round(100 * observer.time / lasted, 3) if lasted else None,
+            bytes=observer.bytes,
+        )

@@ -27,6 +27,8 @@ from ..record import ABSENT, Record
 from ..shapes import Unit
 from ..unreadable import Unreadable
 
+ExampleKind = t.Literal["lost", "undeleted", "containers", "skipped"]
+
 
 class _Replies(Record):
     answered: CallCount = ABSENT
@@ -59,7 +61,7 @@ class _Invariants(Record):
     creates_lost: ServiceCount = ABSENT
     deletes_lost: ServiceCount = ABSENT
     writes_lost: t.Annotated[Figure, Unit("services")] = ABSENT
-    examples: Mapping[str, Sequence[str]] = ABSENT  # under "lost", "undeleted", "containers" and "skipped"
+    examples: Mapping[ExampleKind, Sequence[str]] = ABSENT
     surplus_first: bool = ABSENT  # whether the first example got a container too many before any of its own ended
     changed_services: Sequence[int] = ABSENT  # their indexes
     workers_ready: t.Optional[Sequence[str]] = ABSENT  # None if the nodes were not listed

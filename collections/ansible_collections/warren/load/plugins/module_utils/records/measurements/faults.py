@@ -90,6 +90,9 @@ class LeaderView(Record):
     leader: str
 
 
+Anomaly = t.Literal["lost", "undeleted", "doubled", "resurrected", "unasked", "resent_doubled"]
+
+
 class WriteCounts(Record):
     """What became of some writes. The defects are absent if the writes were not checked."""
 
@@ -103,7 +106,7 @@ class WriteCounts(Record):
     broken: t.Annotated[t.Union[Figure, int, None], Unit("writes"), Doc("All defects; an object if incomplete.")] = (
         ABSENT
     )
-    examples: Mapping[str, Sequence[str]] = ABSENT
+    examples: Mapping[Anomaly, Sequence[str]] = ABSENT
 
 
 class Canaries(WriteCounts):

@@ -31,6 +31,9 @@ MemoryRate = t.Annotated[Figure, Unit("MB/min")]
 CountRate = t.Annotated[Figure, Unit("1/min")]
 
 
+PeakMetric = t.Literal["rss", "cpu_share", "goroutines"]
+
+
 class PeakPhase(Record):
     """The phase in which a peak occurred."""
 
@@ -166,7 +169,7 @@ class ProcessRow(Record):
     cpu_share_peak: PercentFigure = ABSENT
     cpu_share_peak_at: Moment = ABSENT
     goroutines_peak_at: Moment = ABSENT
-    peaks: Mapping[str, PeakPhase] = ABSENT
+    peaks: Mapping[PeakMetric, PeakPhase] = ABSENT
     open_files: t.Annotated[Whole, Unit("files")] = ABSENT
     open_files_peak: t.Annotated[Whole, Unit("files")] = ABSENT
     threads: t.Annotated[Whole, Unit("threads")] = ABSENT

@@ -62,7 +62,7 @@ class Resources(Record):
     managers: Sequence[ProcessRow] = ABSENT
     workers: Sequence[ProcessRow] = ABSENT
     others: Sequence[ProcessRow] = ABSENT
-    peaks: Mapping[str, PeakPhase] = ABSENT
+    peaks: Mapping[t.Literal["manager", "worker"], PeakPhase] = ABSENT
     manager_rss_max: MegabytesFigure = ABSENT
     worker_rss_max: MegabytesFigure = ABSENT
     container_memory: MegabytesFigure = ABSENT

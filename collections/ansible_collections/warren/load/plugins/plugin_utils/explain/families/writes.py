@@ -50,12 +50,11 @@ def _differing(miss: Missed) -> Example | None:
 @about("writes")
 def writes(evidence: Evidence) -> Iterator[Finding]:
     invariants = evidence.measurements.invariants
-    for kind, count, key, effect in (
-        ("create", invariants.creates_lost, "lost", "does not exist"),
-        ("delete", invariants.deletes_lost, "undeleted", "still existed"),
+    for kind, count, key, names, effect in (
+        ("create", invariants.creates_lost, "lost", invariants.examples.get("lost"), "does not exist"),
+        ("delete", invariants.deletes_lost, "undeleted", invariants.examples.get("undeleted"), "still existed"),
     ):
         if count:
-            names = invariants.examples.get(key)
             sentence = f"Warren acknowledged {pluralize(count, kind)} without effect"
             because = f"For example, {names[0]} {effect}." if names else ""
             yield Finding(f"writes-{key}", "problem", sentence, because, objective="writes-applied")

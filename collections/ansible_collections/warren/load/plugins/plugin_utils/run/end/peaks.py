@@ -5,11 +5,12 @@
 
 from __future__ import annotations
 
+import typing as t
 from collections.abc import Sequence
 
 from ....module_utils.records.figures import Figure
 from ....module_utils.records.measurement import read, rows_at, tree_at
-from ....module_utils.records.measurements.processes import PeakPhase, ProcessRow
+from ....module_utils.records.measurements.processes import PeakMetric, PeakPhase, ProcessRow
 from ....module_utils.records.measurements.resources import Resources
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.record import ABSENT, NULL
@@ -25,9 +26,9 @@ BEGINS = {name: phase.begins for name, phase in PHASES.items() if phase.begins} 
 
 def annotate_peaks(resources: Resources, measurements: Measurements) -> Resources:
     """Return a copy of ``resources`` in which each peak is annotated with the phase during which it occurred."""
-    peaks: dict[str, PeakPhase] = {}
+    peaks: dict[t.Literal["manager", "worker"], PeakPhase] = {}
 
-    def highest(kind: str, peak: Figure, rows: Sequence[ProcessRow]) -> Figure:
+    def highest(kind: t.Literal["manager", "worker"], peak: Figure, rows: Sequence[ProcessRow]) -> Figure:
         peak_phase = _phase_at(largest(rows).rss_peak_at, measurements) if peak and rows else None
         if not peak_phase:
             return peak or NULL
@@ -55,8 +56,9 @@ def _without_series(row: ProcessRow) -> ProcessRow:
     return scalars
 
 
-def _peaks(row: ProcessRow, measurements: Measurements) -> dict[str, PeakPhase]:
+def _peaks(row: ProcessRow, measurements: Measurements) -> dict[PeakMetric, PeakPhase]:
     """Return the phase of each of a process's peaks, by metric. See _phase_at()."""
+    moments: dict[PeakMetric, float | None]
     moments = {"rss": row.rss_peak_at, "cpu_share": row.cpu_share_peak_at, "goroutines": row.goroutines_peak_at}
     return {name: peak_phase for name, moment in moments.items() if (peak_phase := _phase_at(moment, measurements))}
 

@@ -144,7 +144,7 @@ class Rollout:
         await writes.finish(targets, self._observer)
         await baseline.compare(self._observer, self._reporter)
         if not stop_timeout:
-            self._reporter.returned["_stopping"] = sorted(name for target in targets for name in target.retired)
+            self._reporter.returned._stopping = sorted(name for target in targets for name in target.retired)
         convergence = RolloutResult(
             services=len(targets),
             before=sum(target.before for target in targets),
