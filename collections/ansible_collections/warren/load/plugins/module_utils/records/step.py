@@ -47,7 +47,12 @@ class StepRecord(Record):
     _acknowledged_at: Sequence[float] = ABSENT  # probe: the Unix times at which the canaries' writes were answered
     _stopping: Sequence[str] = ABSENT  # a rollout: the old containers whose stop the cleanup awaits
     _containerd: Mapping[str, FoundInContainerd] = ABSENT  # unstartable: by node
-    containers: RunContainers = ABSENT  # cleanup: the history of the run's containers
     _retired: Mapping[str, Retirement] = ABSENT  # cleanup: the containers that had to stop, by id
     _unreported: Unreported = ABSENT  # cleanup: those of them that Warren still lists as running
     _reported: Reported = ABSENT  # cleanup: until when Warren reported containers as running
+
+
+class Returned(StepRecord):
+    """The result of a step or the cleanup. StepRecord also reads that of preflight, whose ``containers`` are counts."""
+
+    containers: RunContainers = ABSENT  # cleanup: the history of the run's containers

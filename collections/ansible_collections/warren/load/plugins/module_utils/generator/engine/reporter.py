@@ -16,7 +16,7 @@ from pathlib import Path
 
 from ...records.audit import StepAudit
 from ...records.journal import FAULT_STAYS, Journal
-from ...records.step import StepRecord
+from ...records.step import Returned
 from . import samples
 from .loop import Stop
 from .status import Lease, Status
@@ -69,7 +69,7 @@ class Reporter:
         self.problems: list[str] = []
         self.retries: Counter[str] = Counter()
         self.audit = StepAudit()
-        self.returned = StepRecord()
+        self.returned = Returned()
         self.ended_early: str | None = None
         self.limits: dict[str, float] = {}  # each objective's limit; exceeding one triggers profiling of the managers
         self._requested_at: dict[str, float] = {}  # time of the latest profiling request, by objective group
@@ -97,7 +97,7 @@ class Reporter:
         Its progress text starts with ``label``. No percentage is shown, because it would not reflect the whole phase.
         """
         part = copy.copy(self)
-        part.step, part.problems, part.audit, part.returned = step, [], StepAudit(), StepRecord()
+        part.step, part.problems, part.audit, part.returned = step, [], StepAudit(), Returned()
         part._label = (self._label or "") + label
         part._part_deadline = min(self._part_deadline, time.monotonic() + seconds)
         return part

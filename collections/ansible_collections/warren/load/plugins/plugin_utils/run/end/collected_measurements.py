@@ -16,7 +16,7 @@ from ....module_utils.records.measurements.services import CleanupResult, RoundT
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.sampling import Removal, SamplerResult
 from ....module_utils.records.shapes import load
-from ....module_utils.records.step import StepRecord
+from ....module_utils.records.step import Returned, StepRecord
 from ...measure.containers import fleet_stats
 from ...measure.processes import process_figures
 from ...phases import PHASES
@@ -161,7 +161,7 @@ class CollectedMeasurements:
         run, state = self._run, self._state
         removals = [run.clocks.convert(result) for host in self._collected for result in host["removals"]]
         endings = [state.cleanup, state.release] if {"cleanup", RELEASE}.isdisjoint(self._left_out) else [{}, {}]
-        cleanup, release = load(list[StepRecord], endings)
+        cleanup, release = load(list[Returned], endings)
         observations = Observations(
             resources=self.resources,
             hollow=self.hollow_stats,

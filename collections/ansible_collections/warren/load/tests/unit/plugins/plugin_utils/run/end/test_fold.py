@@ -62,6 +62,11 @@ def test_a_phase_that_broke_or_stopped_early_has_failed() -> None:
     assert statuses(found)["plan"] == "skipped"
 
 
+def test_a_cluster_that_had_containers_before_the_run() -> None:
+    preflight = {"containers": {"running": 12, "pending": 1}}
+    assert statuses(outcome(NOTHING | {"preflight": preflight, "create": CREATED}))["preflight"] == "ok"
+
+
 def test_a_run_whose_cluster_did_not_come_up() -> None:
     found = outcome(NOTHING, broken={"bring-up": "manager-1 cannot start."})
     assert found["phases"][0] == {
