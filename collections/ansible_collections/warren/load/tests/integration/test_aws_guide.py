@@ -141,10 +141,11 @@ def test_a_series_asks_the_cloud_as_often_as_a_single_playbook(guide: Guide) -> 
     guide.run(commands["hosts-up"])
     requests = guide.account.requests
     requests.clear()
-    guide.run(commands["cluster-up"], warren_load_worker_kind="hollow")
+    hollow = {"warren_load_image_archive=pause.tar": "warren_load_worker_kind=hollow"}
+    guide.run([hollow.get(word, word) for word in commands["cluster-up"]])
     once = requests["DescribeInstances"]
-    repeat = [word.replace("load-small", "repeat") for word in commands["load-small"]]
-    guide.run(repeat, runs=2, warren_load_worker_kind="hollow", **LOAD)
+    repeat = [hollow.get(word, word).replace("load-small", "repeat") for word in commands["load-small"]]
+    guide.run(repeat, runs=2, **LOAD)
     assert (len(list(guide.cloud.folder.rglob("results.json"))), requests["DescribeInstances"]) == (2, 2 * once)
     guide.run(commands["hosts-down"])
 
