@@ -46,7 +46,7 @@ def test_a_replica_is_handed_back_past_all_fleets_and_the_phase_stops(fresh_worl
     async def wait(cluster, _options, reporter):
         async with withdrawal.watching(cluster, reporter):
             await reporter.pause(120)
-        return reporter.test_bed
+        return reporter.audit.test_bed
 
     with world.workers("z-real"), world.fleet(2, *GUARDED, "a-") as first, world.fleet(1, *GUARDED, "b-") as second:
         first.wait_registered()

@@ -306,7 +306,8 @@ def test_without_plotly_it_has_everything_but_the_charts(browser, tmp_path, monk
 def test_a_killed_run_shows_what_it_measured(browser, tmp_path):
     run = stored(tmp_path)["run"]
     (tmp_path / "results.json").unlink()
-    begun = {name: run[name] for name in ("id", "scenario", "scale", "services", "replicas", "started")}
+    begun = {name: run[name] for name in ("id", "scenario", "scale", "services", "replicas")}
+    begun["started"] = datetime.datetime.fromisoformat(run["started"]).timestamp()
     unfinished.begin(tmp_path, {"run": begun, "marks": run["marks"], "work_dir": "/nowhere"})
     journal, calls = tmp_path / "samples/journal.jsonl", tmp_path / "samples/latency-samples.csv.gz"
     lines = journal.read_text().splitlines(keepends=True)
