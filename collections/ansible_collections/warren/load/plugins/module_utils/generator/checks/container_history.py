@@ -77,6 +77,7 @@ class RunHistory:
         self.lost: dict[str, str] = {}  # the names of the services whose create was lost, by id
         self.undeleted: dict[str, str] = {}  # likewise for deletes
         self.killed: dict[str, Period] = {}  # by container id, until its service had all replicas again
+        self.polls: list[float] = []  # when a poll that shows ends too found a change
         self._nodes = nodes
         self._logs = ServiceLogs()
         self._hits: dict[str, list[tuple[Period, float]]] = defaultdict(list)  # with the time when the node was back
@@ -153,6 +154,9 @@ class RunHistory:
                 self._add_containers(event)
             case ev.RecordsChanged():
                 self._apply_ends(event)
+                self.polls.append(event.at)
+            case ev.StatesChanged():
+                self.polls.append(event.at)
             case ev.ContainersMoved():
                 self._apply_moves(event.to, event.at)
             case ev.LostCreates():

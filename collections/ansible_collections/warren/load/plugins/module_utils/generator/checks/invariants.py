@@ -39,13 +39,18 @@ class Changes(t.NamedTuple):
     service: ServiceHistory
     arrivals: list[float]
     ends: list[float]
+    surplus_first: bool
 
     @classmethod
     def of(cls, history: RunHistory, service: ServiceHistory) -> Changes:
         arrivals = [item.came for item in service.containers if not history.may_change(service, item.came)]
         extra = extra_containers(history, service).total()
         ends = [container.ended for container in history.unexcused_stops(service) if container.ended]
-        return cls(service, sorted(arrivals)[-extra:] if extra else [], ends)
+        surplus = sorted(arrivals)[-extra:] if extra else []
+        # Any list reveals an arrival, but only a poll reveals an end. So only a poll between them proves the order.
+        first_arrival, first_end = min(surplus, default=math.inf), min(ends, default=math.inf)
+        is_first = any(first_arrival <= at < first_end for at in history.polls) if ends else bool(surplus)
+        return cls(service, surplus, ends, is_first)
 
     @property
     def moments(self) -> list[float]:
@@ -55,10 +60,6 @@ class Changes(t.NamedTuple):
     def order(self) -> tuple[bool, bool, list[float], str]:
         """The best example comes first: it has a fixed size, and changed the earliest."""
         return not self.moments, self.service.is_global, self.moments, self.service.name
-
-    @property
-    def surplus_first(self) -> bool:
-        return min(self.arrivals, default=math.inf) < min(self.ends, default=math.inf)
 
 
 def check(

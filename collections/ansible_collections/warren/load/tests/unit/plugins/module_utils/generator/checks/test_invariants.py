@@ -126,11 +126,16 @@ def test_a_finished_rollout_excuses_only_the_stops_that_it_asked_for(retired, co
 
 
 SURPLUS = [*RUNNING, came(10, "3"), polled(11, 3), polled(12, 2, "3")]
+REPLACED_BETWEEN_POLLS = [*RUNNING, came(10, "3"), polled(10.01, 2, "1")]
 
 
 @pytest.mark.parametrize(
     ("events", "surplus_first", "example"),
-    [(SURPLUS, True, "1 more was created and 1 ended"), (REPLACED, False, "1 ended and 1 more was created")],
+    [
+        (SURPLUS, True, "1 more was created and 1 ended"),
+        (REPLACED, False, "1 ended and 1 more was created"),
+        (REPLACED_BETWEEN_POLLS, False, "1 ended and 1 more was created"),
+    ],
 )
 def test_changes_are_told_in_their_order(events, surplus_first, example):
     found = check(events, {"a": 2}, 50)
