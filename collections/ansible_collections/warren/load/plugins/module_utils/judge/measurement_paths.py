@@ -116,8 +116,12 @@ def shape_at(node: dict[str, t.Any], within: Shape) -> Shape:
     return UNKNOWN
 
 
+def _is_unknown(shape: Shape) -> bool:
+    return type(shape) is Shape  # pylint: disable=unidiomatic-typecheck  # each subclass is a known shape
+
+
 def _field(parent: Shape, name: str) -> Shape:
-    if type(parent) is Shape:
+    if _is_unknown(parent):
         return UNKNOWN
     if isinstance(parent, Group):
         if name in parent.of:
@@ -133,7 +137,7 @@ def _field(parent: Shape, name: str) -> Shape:
 
 
 def _element(parent: Shape) -> Shape:
-    if type(parent) is Shape:
+    if _is_unknown(parent):
         return UNKNOWN
     if isinstance(parent, Items):
         return parent.of

@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The events of a run's journal. Times are Unix times. journal.py writes and reads them."""
 
+# pylint: disable=invalid-field-call  # a Record is a dataclass
+
 from __future__ import annotations
 
 import dataclasses

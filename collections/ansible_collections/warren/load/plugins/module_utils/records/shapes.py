@@ -15,6 +15,7 @@ import typing as t
 from ..text.secret_values import REMOVED
 
 _UNIONS = (t.Union, getattr(types, "UnionType", t.Union))
+_NONE = type(None)
 _NUMBERS = (int, float)
 _REQUIRED, _NOT_REQUIRED = (getattr(t, name, object()) for name in ("Required", "NotRequired"))  # new in Python 3.11
 
@@ -204,7 +205,7 @@ def shape_of(annotation: object, unit: str = "") -> Shape:
     if origin in (_REQUIRED, _NOT_REQUIRED):
         return dataclasses.replace(shape_of(arguments[0], unit), required=origin is _REQUIRED)
     if origin in _UNIONS:
-        options = tuple(shape_of(option, unit) for option in arguments if option is not type(None))
+        options = tuple(shape_of(option, unit) for option in arguments if option is not _NONE)
         shape = options[0] if len(options) == 1 else Either(unit, options=options)
         return dataclasses.replace(shape, nullable=shape.nullable or len(options) < len(arguments))
     if origin is t.Literal:

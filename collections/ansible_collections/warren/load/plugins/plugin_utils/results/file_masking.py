@@ -82,7 +82,7 @@ def _mask_document(text: str, secrets: Secrets) -> str:
     copy = plain(document, secrets=secrets)
     # Up to release 0.10, the journal has the words of a command.
     match copy:
-        case {"options": {"kinds": list(kinds)}}:
+        case {"options": {"kinds": list() as kinds}}:
             for kind in kinds:
                 if isinstance(kind, dict) and isinstance(kind.get("command"), list):
                     kind["command"] = [REMOVED] * len(kind["command"])

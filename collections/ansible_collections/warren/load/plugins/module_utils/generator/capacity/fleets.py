@@ -47,6 +47,7 @@ class FleetStats(HollowStats):
 class _Reading(FleetStats):
     """The statistics as a running process writes them."""
 
+    # pylint: disable=invalid-field-call  # a Record is a dataclass
     time: float = dataclasses.field()
     cpu_seconds: float = dataclasses.field()
 

@@ -34,7 +34,7 @@ WAITING = "waiting"  # the time that goroutine dumps show
 PROCESSES = {"manager": "managers", "worker": "workers"}
 MIN_OVERLAP_SECONDS = 10.0  # a CPU profile must overlap the latency step this long, or for half the step if less
 
-Stack = tuple["Frame", ...]  # the outermost call first
+Stack = tuple[Frame, ...]  # the outermost call first
 
 _MONITORING = re.compile(OBSERVER_FUNCTIONS)
 # A sample file without a "method" column is identified by a column that only that kind of file has.

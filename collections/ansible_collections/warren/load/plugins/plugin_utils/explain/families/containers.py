@@ -341,7 +341,7 @@ def placement(evidence: Evidence) -> Iterator[Finding]:
     ready = max(wait.nodes_ready or 0, len(count_by_node))
     if total < 2 or ready < 2:
         return
-    fullest_node, largest = next(iter(count_by_node.items()))
+    fullest_node, largest = max(count_by_node.items(), key=lambda item: item[1])
     if largest == total:
         sentence = f"{total} of {total} containers were placed on one of {ready} nodes"
         yield Finding(

@@ -15,7 +15,8 @@ BUSY = {"managers": {"disturbed": 0.6, "disturbance": STARVED}}
 TIMEOUT = "no reply within 10 s (DEADLINE_EXCEEDED)"
 
 
-def verdict(objective, measurements, audit=BUSY, scenario="load"):
+def verdict(objective, measurements, audit=None, scenario="load"):
+    audit = BUSY if audit is None else audit
     judgements = judge(measurements, audit, rows(), scale="small", scenario=scenario, marks=["hollow"])["judgements"]
     return next(row["verdict"] for row in judgements if row["id"] == objective)
 
