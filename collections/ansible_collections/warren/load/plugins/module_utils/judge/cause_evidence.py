@@ -197,7 +197,7 @@ def same_kind_of_node(case: CauseCase) -> bool:
 
 def side_effects_of(measurements: Measurements, step: object) -> JudgedSideEffects:
     of_step = measurements.steps.get(str(step), {}).get("side_effects")
-    return load(JudgedSideEffects, of_step) if of_step else measurements.side_effects
+    return load(JudgedSideEffects, of_step) if of_step and isinstance(of_step, dict) else measurements.side_effects
 
 
 def only_records_were_harmed(effects: JudgedSideEffects) -> bool:

@@ -295,7 +295,7 @@ def _steps(document: Results) -> Iterator[Entry]:
         yield "Steps"
     for key, step in steps.items():  # a user's step can have any keys
         calls = planned if isinstance(planned := step.get("planned"), dict) and planned else step
-        if "response_time" in calls and "method" in calls:
+        if "response_time" in calls and isinstance(calls.get("method"), str):
             yield from percentiles(key, load(Spread, calls["response_time"]), "p50 p95 p99 max")
             continue
         figures = (

@@ -23,7 +23,12 @@ def kills(measurements: Measurements) -> dict[str, KillContainersResult]:
 
 def _separate_steps(measurements: Measurements) -> dict[str, KillContainersResult]:
     steps = measurements.steps.items()
-    return {key: load(KillContainersResult, step) for key, step in steps if {"killed", "unreplaced"} <= step.keys()}
+    return {key: load(KillContainersResult, step) for key, step in steps if _is_kill(step)}
+
+
+def _is_kill(step: dict[str, object]) -> bool:
+    """A user's own tasks can report some of these names too. Every release has stored all four."""
+    return {"killed", "unreplaced", "still_running", "time"} <= step.keys()
 
 
 def with_exit_codes(measurements: Measurements, samplers: Sequence[SamplerResult]) -> Measurements:

@@ -97,7 +97,8 @@ def _latency_around(start: float, latency_steps: Sequence[LatencyResult], polls:
 
 def each(shared: Measurements) -> Iterator[Measurements]:
     """Yield the run's measurements once for each fault step, with that step's in place of the last one's."""
-    fault_steps = [load(FaultStepResult, step) for step in shared.steps.values() if "recovery_step" in step]
+    linked = (step for step in shared.steps.values() if isinstance(step.get("recovery_step"), str))
+    fault_steps = [load(FaultStepResult, step) for step in linked]
     for step in fault_steps:
         episode = shared | Measurements(
             faults=step.faults or ABSENT,
