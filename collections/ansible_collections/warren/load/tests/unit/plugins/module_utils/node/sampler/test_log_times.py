@@ -60,9 +60,8 @@ def test_the_sampler_tells_when_each_container_had_its_first_error(folder, tmp_p
             add(path, line)
             wait_for_a_sample()
             moments.append(time.time())
-        rows = sampler.collect(folder, "run-1", NONE).rows
-    (log,) = (row.log for row in rows)
-    first, second = (group.at for group in log.error_groups)
+        (row,) = list(sampler.collect(folder, "run-1", NONE).rows)
+    first, second = (group.at for group in row.log.error_groups)
     assert moments[0] - 0.01 <= first <= moments[1] + 0.01
     assert moments[1] - 0.01 <= second <= moments[2] + 0.01
     assert log_times.METRIC not in row.metrics
