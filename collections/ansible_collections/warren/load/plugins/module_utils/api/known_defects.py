@@ -7,7 +7,7 @@ Decisions made before a cluster runs assume each defect, unless warren_load_fixe
 run observed. The version does not show which defects a build has, because every release reports `dev`.
 
 A refusal or warning that rests on such an assumption ends with the defect's ``assumption``. After a run or round,
-plugin_utils/measure/sightings.py reads from the measurements whether each defect was seen or absent.
+plugin_utils/measure/sightings/ reads from the measurements whether each defect was seen or absent.
 """
 
 from __future__ import annotations

@@ -13,7 +13,8 @@ from ...module_utils.records.measurements.checks import Commands, DefectSigns, R
 from ...module_utils.records.measurements.defects import DefectRow
 from ...module_utils.records.step import StepRecord
 from .calls.final_checks import checks_in
-from .sightings import RULES, MeasuredRun
+from .sightings import managers, records, scheduling, workers, writes
+from .sightings.evidence import MeasuredRun
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
@@ -22,6 +23,7 @@ if t.TYPE_CHECKING:
     from ...module_utils.records.measurements.tree import Measurements
     from ..results.model import Environment
 
+RULES = managers.RULES | records.RULES | scheduling.RULES | workers.RULES | writes.RULES
 _VERDICTS: dict[DefectState, tuple[Verdict, str | None]] = {
     SEEN: ("fail", "missed"),
     ABSENT: ("pass", "target"),

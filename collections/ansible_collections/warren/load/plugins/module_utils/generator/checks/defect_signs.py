@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Count the signs of known defects in a run's journal and last poll.
 
-plugin_utils/measure/sightings.py decides what they show.
+plugin_utils/measure/sightings/ decides what they show.
 """
 
 from __future__ import annotations

@@ -7,8 +7,8 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
 from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
-from ansible_collections.warren.load.plugins.plugin_utils.measure import sightings
 from ansible_collections.warren.load.plugins.plugin_utils.measure.processes import heartbeat_commits
+from ansible_collections.warren.load.plugins.plugin_utils.measure.sightings import evidence, scheduling
 from ansible_collections.warren.load.tests.support.process_measures import while_steady
 
 
@@ -22,6 +22,6 @@ def test_commits_are_not_counted_while_services_churn(held, counted, monkeypatch
 def test_few_commits_of_a_troubled_manager_show_the_defect_with_a_doubt():
     counts = {"containers": 20, "reports": 200, "commits": 15, "others": 0, "others_most": 0}
     measurements = load(Measurements, {"defect_signs": {"heartbeats": counts}, "resources": {"ended": 1}})
-    run = sightings.MeasuredRun(measurements, {}, [])
-    sighting = sightings._heartbeats(run)
+    run = evidence.MeasuredRun(measurements, {}, [])
+    sighting = scheduling._heartbeats(run)
     assert (sighting.times, sighting.doubt) == (15, "a process of Warren ended")

@@ -1,0 +1,110 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The defects that show when a manager starts, joins or fails."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ....module_utils.api import known_defects as known
+from ....module_utils.api.timers import NODE_DOWN_WITHIN, RECONCILER_TICK
+from ....module_utils.node.faults.fault_kinds import FATAL, UNRESPONSIVE_KINDS
+from ....module_utils.records.cluster_view import ManagerRow
+from ....module_utils.records.shapes import load
+from ....module_utils.text.units import pluralize
+from ..faults import fault_episodes, fault_restarts
+from .evidence import MeasuredRun, Rule, Sighting, only_seen, share
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from ....module_utils.records.measurements.tree import Measurements
+
+
+def _start_panic(run: MeasuredRun) -> Sighting | None:
+    starts = run.measurements.manager_starts
+    return share(starts.known_panics or 0, starts.attempts or 0, "start", "panicked")
+
+
+def _manager_join(run: MeasuredRun) -> Sighting | None:
+    """Seen if a join failed over a certificate. Absent if several managers formed a cluster with TLS."""
+    if failed := run.measurements.manager_starts.failed_joins:
+        return only_seen(failed, "manager", "could not join")
+    managers = load(list[ManagerRow], run.environment.get("managers") or [])
+    voters = sum(bool(manager.tls and manager.reachable and len(manager.voters or ()) > 1) for manager in managers)
+    return Sighting(0, voters - 1, f"{voters} managers formed a cluster with TLS") if voters > 1 else None
+
+
+def _manager_restart(run: MeasuredRun) -> Sighting | None:
+    """Seen if a restarted manager exited, or never served the whole state. Absent if each served it and stayed up."""
+    restarts = [
+        restart for episode in fault_episodes.each(run.measurements) for restart in fault_restarts.recorded(episode)
+    ]
+    if failed_restarts := [restart for restart in restarts if restart.failed]:
+        full_disk = all(restart.crash and restart.crash.full_disk for restart in failed_restarts)
+        note = f"{len(failed_restarts)} of {pluralize(len(restarts), 'restart')} failed"
+        return Sighting(len(failed_restarts), len(restarts), note, "the disk was full" if full_disk else "")
+    # If a manager exits later, its stored data may be the cause.
+    crashed_nodes = run.measurements.resources.crashed_nodes
+    if not restarts or not all(restart.served and restart.manager not in crashed_nodes for restart in restarts):
+        return None
+    snapshots = sum(bool(restart.snapshot) for restart in restarts)
+    return Sighting(0, len(restarts), f"{pluralize(len(restarts), 'restart')}, {snapshots or 'none'} after a snapshot")
+
+
+def _manager_faults(run: MeasuredRun) -> Iterator[tuple[Measurements, str, float]]:
+    """Yield the run as of each fault that silenced a manager, with the fault's kind and the seconds that it held."""
+    for episode in fault_episodes.each(run.measurements):
+        for fault in episode.faults.faults[-1:] if episode.loss else ():
+            hit_manager = fault.target == episode.failover.was and not fault.proof.miss
+            if hit_manager and fault.kind in UNRESPONSIVE_KINDS:
+                end = fault.end or episode.recovery.ended or 0.0
+                yield episode, fault.kind, end - (fault.start or end)
+
+
+def _manager_outage(run: MeasuredRun) -> Sighting | None:
+    """Seen if the only manager marked workers down during its outage, or within RECONCILER_TICK after it.
+
+    Also seen if a worker's share of the containers, or half of them, ended after a cut of at least NODE_DOWN_WITHIN.
+    Otherwise absent if the manager marked no worker down after such a cut.
+    """
+    workers_down = workers = 0
+    for episode, kind, held_seconds in _manager_faults(run):
+        loss, failover = episode.loss, episode.failover
+        marked_down = loss.down or 0
+        # A worker that is marked down later was slow to return. After a pause, heartbeats race the reconciler.
+        promptly = (loss.detection.low or 0.0) <= held_seconds + RECONCILER_TICK
+        long_cut = kind == "cut" and held_seconds * run.clock_factor >= NODE_DOWN_WITHIN
+        outlasted = long_cut and failover.recovered
+        # Workers can be back before the first poll. The only sign is then that Warren gave up their containers.
+        stopped, expected = loss.bystanders or 0, episode.recovery.expected or 0
+        gave_up = stopped * max(2, loss.workers or 0) >= expected > 0
+        if outlasted and not marked_down and gave_up and failover.imposed:
+            return share(min(stopped, expected), expected, "container", "ended with the outage")
+        if (promptly if marked_down else outlasted) and failover.imposed:
+            workers_down, workers = workers_down + marked_down, workers + (loss.workers or 0)
+    return share(workers_down, workers, "worker", "went down")
+
+
+def _failover(run: MeasuredRun) -> Sighting | None:
+    """Seen if real workers stayed down after a leader change. Absent if all reached the new leader after a kill."""
+    total_lost = workers = 0
+    for episode, kind, _held in _manager_faults(run) if run.real_workers else ():
+        workers_lost = (episode.loss.workers or 0) - (episode.loss.ready_end or 0)
+        return_times = episode.recovery.back
+        # A hybrid manager's worker goes down with it. A manager that comes back may forward the workers' calls.
+        workers_lost -= episode.failover.was in return_times and workers_lost > 0
+        followed = kind in FATAL and return_times and all(return_times.values())
+        if episode.failover.leader and (workers_lost or followed):
+            total_lost, workers = total_lost + workers_lost, workers + (episode.loss.workers or 0)
+    return share(total_lost, workers, "worker", "did not follow the leader")
+
+
+RULES: dict[known.Defect, Rule] = {
+    known.START_PANIC: _start_panic,
+    known.MANAGER_JOIN: _manager_join,
+    known.MANAGER_RESTART: _manager_restart,
+    known.MANAGER_OUTAGE: _manager_outage,
+    known.FAILOVER: _failover,
+}

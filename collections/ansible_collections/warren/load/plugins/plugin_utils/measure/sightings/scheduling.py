@@ -1,0 +1,131 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The defects of the scheduler, and of what a heartbeat costs."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ....module_utils.api import known_defects as known
+from ....module_utils.records.measurements.rollouts import RollingUpdateResult
+from ....module_utils.stats.crowding import chance_of_crowding
+from ....module_utils.text.units import number, pluralize
+from ..containers.rollouts import rollouts
+from .evidence import MeasuredRun, Rule, Sighting, share
+
+if t.TYPE_CHECKING:
+    pass
+
+# Probabilities of a spread under random placement: at most CROWDED shows the defect, and at least EVEN rules it out.
+CROWDED, EVEN = 0.001, 0.01
+MIN_REPORTS = 10
+# v1.6.0 replaces a container that exits at once every 15 to 20 s. Any back-off shows within this many replacements.
+# docs/known-defects.md quotes SLOW_CYCLE, because a repair with a shorter back-off is not recognised.
+PROMPT_CYCLE, SLOW_CYCLE, MIN_REPLACEMENTS = 25.0, 35.0, 10
+
+
+def _placed_by_node(run: MeasuredRun) -> list[int]:
+    """Return the number of new replicas on each node that got any."""
+    measured, signs = run.measurements, run.measurements.defect_signs
+    if signs.first_replicas:
+        return list(signs.first_replicas.values())
+    # A crash or overload can prevent the checks, and a journal of release 0.6 has only their totals.
+    placed, nodes = signs.placement.containers or 0, signs.placement.nodes or 0
+    await_counts = [] if measured.faults.count else list(measured.await_.placement.values())
+    return await_counts if nodes in (0, len(await_counts)) else [(placed + index) // nodes for index in range(nodes)]
+
+
+def _placement(run: MeasuredRun) -> Sighting | None:
+    """Seen if new replicas are spread far worse than at random. Absent if they are spread about as evenly, or better.
+
+    For example, 150 containers on eight of ten workers are the defect, and so are 84 % of them on one of two.
+    To show it at all, two workers need 11 containers, and ten workers need 5.
+    """
+    placement = run.measurements.defect_signs.placement
+    workers = (run.environment.get("workers_ready") or 0) - (placement.unequal or 0)
+    # Workers that joined during the run had fewer chances to get containers, so ignore that many of the emptiest.
+    counts = sorted(_placed_by_node(run), reverse=True)[:workers]
+    placed = sum(counts)
+    if workers < 2 or not placed or chance_of_crowding([placed], workers) > CROWDED:
+        return None
+    chance = chance_of_crowding(counts, workers)
+    if chance <= CROWDED:
+        crowded_counts = [count for count in counts if count > placed / workers]
+        node_count = len(crowded_counts) if crowded_counts[1:] else "one"
+        return share(sum(crowded_counts), placed, "container", f"on {node_count} of {workers} nodes")
+    # v1.6.0 also fills two nodes evenly, one after the other, if the first goes down.
+    services_are_spread = 0 < (placement.services or 0) <= 3 * (placement.spread or 0)
+    is_even = services_are_spread and chance >= EVEN
+    return Sighting(0, placed, f"{placed} containers on {len(counts)} nodes") if is_even else None
+
+
+def _heartbeats(run: MeasuredRun) -> Sighting | None:
+    """Seen if at least a quarter of the unchanged reports made a commit. Absent if almost none did.
+
+    The commits come from the leader's /metrics under steady load, less those that the run's own writes can explain.
+    Hollow workers that report only changes cannot rule the defect out.
+    """
+    counts = run.measurements.defect_signs.heartbeats
+    containers, reports, commits = counts.containers or 0, counts.reports or 0, counts.commits or 0
+    other_commits, max_other_commits = counts.others or 0, counts.others_most or 0
+    if reports < MIN_REPORTS:
+        return None
+    sighting = share(min(commits - other_commits, reports), reports, "unchanged report", "made a commit")
+    if commits - max_other_commits >= reports / 4:
+        return sighting
+    # The defect's own overload keeps reports from being committed.
+    if run.trouble and commits - max_other_commits >= containers / 2:
+        return run.at_usual_pace(sighting)
+    reports_in_full = run.real_workers or run.measurements.hollow.mode == "full"
+    reports_arrived = counts.acknowledged or (reports_in_full and run.undisturbed)
+    # The second limit holds for a worker that reports less often, too.
+    few_commits = commits - other_commits < reports / 4 and commits - max_other_commits < containers / 2
+    if few_commits and reports_arrived and other_commits <= 2 * reports:
+        return Sighting(0, reports, f"{pluralize(commits, 'commit')} in all, beside {reports} unchanged reports")
+    return None
+
+
+def _back_off(run: MeasuredRun) -> Sighting | None:
+    """Judge the mean time between two replacements of a failing replica.
+
+    Seen if that time is at most PROMPT_CYCLE, with at least MIN_REPLACEMENTS per replica. Absent if it is at least
+    SLOW_CYCLE, and the replicas had no container for more than half of the time.
+    """
+    failing = run.measurements.failing
+    replaced, replicas = failing.replacements.n, failing.replicas
+    if not (replaced and replicas):
+        return None
+    cycle = (failing.seconds or 0.0) / (1 + replaced / replicas)
+    scaled_cycle = cycle * run.clock_factor
+    note = f"{pluralize(replaced, 'replacement')}, of each replica every {number(cycle)} s"
+    if scaled_cycle <= PROMPT_CYCLE and replaced >= MIN_REPLACEMENTS * replicas:
+        return Sighting(replaced, replaced, note)
+    # Containers that live long before they exit also make the cycle long, but leave no gaps.
+    held_back = scaled_cycle >= SLOW_CYCLE and failing.occupied is not None and failing.occupied < 50
+    return Sighting(0, replaced, note) if held_back and run.undisturbed else None
+
+
+def _rolling_update(run: MeasuredRun) -> Sighting | None:
+    """Seen if a service with several replicas lost all of them at once.
+
+    Absent if every update finished, and no such loss can have fallen between two polls.
+    """
+    services_down = tested = 0
+    certain = True
+    for update in rollouts(run.measurements).values():
+        services, replicas, lost = update.services or 0, update.before or 0, int(update.services_down.value or 0)
+        if isinstance(update, RollingUpdateResult) and update.retired and replicas > services:
+            # Any update may stop a service's only replica. With a mean below two, all services but one may have one.
+            single_replica = services - 1 if replicas < 2 * services else 0
+            services_down, tested = services_down + max(0, lost - single_replica), tested + services - single_replica
+            certain = certain and not (update.unconverged or update.services_down.high)
+    return share(services_down, tested, "service", "lost all replicas at once") if services_down or certain else None
+
+
+RULES: dict[known.Defect, Rule] = {
+    known.PLACEMENT: _placement,
+    known.HEARTBEATS: _heartbeats,
+    known.BACK_OFF: _back_off,
+    known.ROLLING_UPDATE: _rolling_update,
+}

@@ -1,0 +1,112 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The defects that show in a worker or its containers."""
+
+from __future__ import annotations
+
+import math
+import re
+import typing as t
+
+from ....module_utils.api import known_defects as known
+from ..containers.rollouts import rollouts
+from ..processes.process_figures import worker_rows
+from .evidence import MeasuredRun, Rule, Sighting, only_seen, share
+from .records import deletion_outcomes
+
+if t.TYPE_CHECKING:
+    pass
+
+_TOO_LARGE = "received message larger than max"  # gRPC's words
+_RELATIVE_PATH = re.compile(r"shim task: mkdir [\w.]")  # containerd's words
+
+
+def _orphans(run: MeasuredRun) -> Sighting | None:
+    """Seen if a deleted service's container was never told to stop, or kept running. Absent if all of them stopped."""
+    fates = deletion_outcomes(run)
+    if fates.untouched:
+        return share(fates.untouched, sum(fates), "container", "had no order to stop")
+    containers = run.measurements.containers
+    running = containers.left_running
+    if running is None:
+        return None
+    never_ended = containers.never_ended  # without probes; None after a gap in the events
+    if 0 in (running, never_ended):
+        return None if fates.undecided else run.at_usual_pace(share(0, sum(fates), "container", "ran on"))
+    # A probe service is deleted while its container starts, so if that keeps running, it is an early stop.
+    ran_on = running - (containers.probes or 0) if never_ended is None else min(running, never_ended)
+    ran_on -= _exempt_stops(run, known.EARLY_STOPS)[0] + fates.undecided
+    return run.at_usual_pace(share(min(ran_on, sum(fates)), sum(fates), "container", "ran on")) if ran_on > 0 else None
+
+
+def _stop_reports(run: MeasuredRun) -> Sighting | None:
+    if not run.real_workers:
+        return None
+    measured, unreported, retired = run.measurements, 0, 0
+    for rollout in rollouts(measured).values() if measured.retired.observed else ():
+        if rollout.not_stopped is None:
+            continue
+        # The stops of an unfinished service may still be on their way.
+        pending = math.ceil((rollout.before or 0) * (rollout.unconverged or 0) / (rollout.services or 1))
+        unreported += max(0, rollout.not_stopped - pending)
+        retired += max(0, (rollout.retired or 0) - pending)
+    # A container that kept running had no stop to report.
+    unreported = max(0, unreported - (measured.retired.not_stopped or 0)) + (measured.failing.unreported or 0)
+    stops = retired + (measured.failing.leak_rate.n or 0)
+    return run.at_usual_pace(share(unreported, stops, "stop", "went unreported"))
+
+
+def _reply_size(run: MeasuredRun) -> Sighting | None:
+    logs = [row.log for row in worker_rows(run.measurements.resources) if run.real_workers]
+    rejecting_workers = sum(
+        any(_TOO_LARGE in line for line in (log.first_error, log.first_refused) if line) for log in logs
+    )
+    return only_seen(rejecting_workers, "worker", "rejected a reply")
+
+
+def _exempt_stops(run: MeasuredRun, defect: known.Defect) -> tuple[int, int]:
+    """Return (not stopped, observed): the counts of the retired containers that ``defect`` exempts."""
+    stops = run.measurements.retired.exempt.get(defect.id)
+    return (stops.not_stopped, stops.observed) if stops else (0, 0)
+
+
+def _forgotten_containers(run: MeasuredRun) -> Sighting | None:
+    """Seen if containerd kept a container that exited, or a restarted worker did not stop a container.
+
+    Absent if containers exited, and the workers removed all of them.
+    """
+    not_stopped = _exempt_stops(run, known.FORGOTTEN_CONTAINERS)[0]
+    left_stopped, exited = run.measurements.containers.left_stopped, run.measurements.containers.exited or 0
+    # Our purge can leave a container too, and so can a worker that we killed. Only exits give evidence.
+    exits = 0 if left_stopped is None or (not_stopped and not run.undisturbed) else exited
+    sighting = share(
+        not_stopped + min(left_stopped or 0, exits), not_stopped + exits, "container", "stayed in containerd"
+    )
+    return sighting if not_stopped else run.at_usual_pace(sighting)
+
+
+def _data_folder(run: MeasuredRun) -> Sighting | None:
+    reasons = run.measurements.failed_starts.reasons
+    failed = sum(reason.count for reason in reasons if _RELATIVE_PATH.search(reason.text))
+    return only_seen(failed, "start", "failed on a relative path")
+
+
+def _early_stops(run: MeasuredRun) -> Sighting | None:
+    return share(*_exempt_stops(run, known.EARLY_STOPS), "container", "ran on")
+
+
+def _commands(run: MeasuredRun) -> Sighting | None:
+    # No run looks inside a container, so a command that Warren returns proves nothing.
+    return only_seen(run.measurements.defect_signs.commands.dropped, "service", "lost the command")
+
+
+RULES: dict[known.Defect, Rule] = {
+    known.ORPHANS: _orphans,
+    known.STOP_REPORTS: _stop_reports,
+    known.REPLY_SIZE: _reply_size,
+    known.FORGOTTEN_CONTAINERS: _forgotten_containers,
+    known.EARLY_STOPS: _early_stops,
+    known.COMMANDS: _commands,
+    known.DATA_FOLDER: _data_folder,
+}
