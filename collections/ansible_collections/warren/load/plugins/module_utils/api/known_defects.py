@@ -21,6 +21,8 @@ DefectState = t.Literal["seen", "absent", "not tested"]
 SEEN: t.Final = "seen"
 ABSENT: t.Final = "absent"
 NOT_TESTED: t.Final = "not tested"
+# What a reproducer can need, besides the workers, managers and faults that its scenario names.
+Need = t.Literal["sandbox", "root", "tls", "idle machine"]
 
 
 class Defect(t.NamedTuple):
@@ -32,9 +34,19 @@ class Defect(t.NamedTuple):
     switch: t.Literal["simulator", "hollow", ""] = ""
     """The stand-in that imitates the defect and can turn it off. warren_load_repairs takes these ids."""
     rare: bool = False
-    """Whether it is intermittent, so that one run cannot prove that it is absent."""
+    """Whether it is intermittent, so that only its reproducer can prove that it is absent."""
     of_worker: bool = False
     """Whether only real workers can show that it is absent."""
+    needs: tuple[Need, ...] = ()
+    """What its reproducer, the scenario roles/load/files/defects/ID.yml, needs."""
+    rpcs: tuple[str, ...] = ()
+    """The RPCs that its reproducer calls, and that not every build has."""
+    after: tuple[str, ...] = ()
+    """The defects that must be listed as fixed before its reproducer can run."""
+    covered_by: tuple[str, ...] = ()
+    """The parts of qualify.yml whose evidence is as strong as its reproducer's."""
+    why_no_reproducer: str = ""
+    """A clause, if it has none."""
 
     @property
     def reference(self) -> str:

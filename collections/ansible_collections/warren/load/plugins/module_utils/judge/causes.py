@@ -125,12 +125,17 @@ class Causes:
     def follows_from(self, cause: Judgement, miss: Miss | t.Mapping[str, object]) -> bool:
         """Return whether a miss belongs to the same problem as the missed objective ``cause``."""
         cause_miss, effect = self.miss(cause), miss if isinstance(miss, Miss) else self.miss(miss)
+        is_phase = isinstance(miss, Miss) and cause_table.PHASE in miss.traits
+        is_alike = cause_miss.family == effect.family and (is_phase or cause_miss.topic == effect.topic)
+        return is_alike or self.is_effect_of(cause, effect)
+
+    def is_effect_of(self, cause: Judgement, effect: Miss) -> bool:
+        """Return whether the table names the missed objective ``cause`` as a cause of another miss."""
+        cause_miss = self.miss(cause)
         if cause_table.UNDECIDED in cause_miss.traits:  # an uncertain cause explains no undecided miss or failed phase
             effect = effect._replace(traits=effect.traits - {cause_table.UNDECIDED, cause_table.PHASE})
         cause_record = Seen(nodes=list(cause_miss.nodes), value=cause.get("value"))
-        is_phase = isinstance(miss, Miss) and cause_table.PHASE in miss.traits
-        is_alike = cause_miss.family == effect.family and (is_phase or cause_miss.topic == effect.topic)
-        return is_alike or any(
+        return any(
             self.explains(f"missed {name}", effect, cause_record) for name in (cause_miss.name, cause_miss.family)
         )
 

@@ -14,7 +14,7 @@ from ...module_utils.records.measurements.defects import DefectRow
 from ...module_utils.records.step import StepRecord
 from .calls.final_checks import checks_in
 from .sightings import managers, records, scheduling, workers, writes
-from .sightings.evidence import MeasuredRun
+from .sightings.evidence import MeasuredRun, Sighting
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
@@ -59,16 +59,23 @@ def _row(defect: Defect, run: MeasuredRun) -> DefectRow:
     if sighting and sighting.doubt:
         return DefectRow(state=NOT_TESTED, doubtful=True, note=f"{sighting.note}, but {sighting.doubt}")
     if sighting and sighting.times:
-        return DefectRow(state=SEEN, count=sighting.times, of=sighting.chances, note=sighting.note)
+        return _answer(SEEN, sighting)
     if defect.of_worker and not run.real_workers:
         return DefectRow(state=NOT_TESTED, note="hollow workers cannot rule it out")
     if "simulator" in run.marks and defect.switch != "simulator":
         return DefectRow(state=NOT_TESTED, note="a simulated manager cannot rule it out")
     if sighting is None:
         return DefectRow(state=NOT_TESTED, note="this run could not show it")
-    if defect.rare:
+    if defect.rare and run.reproduces != defect.id:
         return DefectRow(state=NOT_TESTED, count=0, of=sighting.chances, note="it is too rare for one run to rule out")
-    return DefectRow(state=ABSENT, count=0, of=sighting.chances, note=sighting.note)
+    return _answer(ABSENT, sighting)
+
+
+def _answer(state: DefectState, sighting: Sighting) -> DefectRow:
+    row = DefectRow(state=state, count=sighting.times, of=sighting.chances, note=sighting.note)
+    if sighting.example:
+        row.example = sighting.example
+    return row
 
 
 def judge(rows: Mapping[str, DefectRow], fixed: Iterable[str]) -> list[Judgement]:

@@ -22,7 +22,9 @@ from ..settings import declarations
 from ..settings.user_files import objectives_file, user_yaml
 
 BUILT_IN = Path(COLLECTION, "roles/load/files/scenarios")
-PARTS = Path(COLLECTION, "roles/load/files/qualify")  # only these scenarios may use private keys and phases
+# Only the scenarios in these two folders may use private keys and phases.
+PARTS = Path(COLLECTION, "roles/load/files/qualify")
+REPRODUCERS = Path(COLLECTION, "roles/load/files/defects")  # these may also set up their cluster
 HYBRID_PART = PARTS / "hybrid.yml"  # the sandbox of this scenario is one hybrid node
 DEFAULT = "load"
 ROUNDS = "rounds"  # `repeat: rounds` in a scenario file means "repeat warren_load_rounds times"
@@ -76,6 +78,7 @@ class Scenario:
 
     path: str
     name: str = ""
+    description: str = ""
     judge_as: str = ""
     settings: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     steps: list[ScenarioEntry] = dataclasses.field(default_factory=list)
@@ -84,7 +87,7 @@ class Scenario:
     @property
     def is_part(self) -> bool:
         """Whether it is a part of qualify.yml."""
-        return Path(self.path).parent == PARTS
+        return Path(self.path).parent in (PARTS, REPRODUCERS)
 
     def place(self, container: object, key: object = None) -> str:
         """Return "<file>, line <n>" for a YAML mapping or list, or for its item ``key``."""
@@ -113,6 +116,17 @@ def built_in(name: str) -> Scenario:
         raise ScenarioError(f"There is no built-in scenario {name!r}: {suggest(name, built_in_names())}")
     path = BUILT_IN / f"{name}.yml"
     return parse(path.read_text(encoding="utf-8"), str(path))
+
+
+def reproducer(defect: str) -> Scenario | None:
+    """Return the scenario that tests a known defect, if it has one. Raises ScenarioError."""
+    path = REPRODUCERS / f"{defect}.yml"
+    return parse(path.read_text(encoding="utf-8"), str(path)) if path.is_file() else None
+
+
+def defect_of(path: str) -> str:
+    """Return the id of the known defect whose reproducer is at ``path``, or ""."""
+    return Path(path).stem if Path(path).parent == REPRODUCERS else ""
 
 
 def load(path: str, read_text: Callable[[str], str]) -> Scenario:
@@ -148,10 +162,11 @@ def parse(text: str, path: str) -> Scenario:
         raise scenario.error(top, "name", "write the name with at most 40 lower-case letters, digits and hyphens.")
     if scenario.name in built_in_names() and Path(path).parent != BUILT_IN:
         scenario.name = f"my-{scenario.name}"  # avoid mixing its results with the built-in scenario's
+    scenario.description = str(top.get("description") or "")
     scenario.settings = _mapping(scenario, top, "settings")
     _match_case(scenario.settings, SETTINGS)
     for name, value in scenario.settings.items():
-        if name not in SETTINGS:
+        if name not in (declarations.SETTINGS if defect_of(path) else SETTINGS):
             remedy = suggest(name, SETTINGS)
             raise scenario.error(scenario.settings, name, f"a scenario cannot set {name!r}: {remedy}")
         if name.endswith("_file"):

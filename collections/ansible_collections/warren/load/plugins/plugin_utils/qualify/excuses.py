@@ -23,27 +23,35 @@ class Excused(t.NamedTuple):
     """The known defects that the run saw, except those that are listed as fixed."""
 
 
+class Provoked(t.NamedTuple):
+    """What a reproducer's own defect did to its run."""
+
+    misses: list[Judgement]
+    phases: set[str]
+
+
 def excuse(document: Results) -> Excused:
     """Return a run's results, judged again without the misses that the known defects it saw explain."""
     cause_table, fixed = causes.Causes(document["measurements"]), document["run"].get("fixed", ())
     seen = {name for name, sighting in cause_table.measurements.defects.items() if sighting.state == SEEN}
     defects = [name for name in DEFECTS if name in seen and name not in fixed]
+    reproduced = document["environment"].get("reproduces", "")
+    provoked = _provoked(document, reproduced) if reproduced in defects else Provoked([], set())
     unexcused: list[Judgement] = []
     misses = []
     for row in document["judgement"]["objectives"]:
         explaining = (
             name for name in defects if _may_be_excused(row) and causes.defect_fully_explains(name, row, document)
         )
-        if defect := next(explaining, ""):
+        if defect := reproduced if row in provoked.misses else next(explaining, ""):
             misses.append((row, defect))
         else:
             unexcused.append(row)
-    if not misses or document["run"].get("incomplete"):
+    if not (misses or provoked.phases) or document["run"].get("incomplete"):
         return Excused(document, [], defects)
-    failed_phases = [phase["name"] for phase in document["run"]["phases"] if phase["status"] == "failed"]
-    explained_phases = {
+    explained_phases = provoked.phases | {
         phase
-        for phase in failed_phases
+        for phase in _failed_phases(document)
         if any(cause_table.explains(f"defect {defect}", causes.failed_phase(phase)) for _row, defect in misses)
     }
     judgement = judge_again(document, [row["id"] for row, _defect in misses], explained_phases)
@@ -55,6 +63,29 @@ def excuse(document: Results) -> Excused:
         if finding.get("objective") not in excused_objectives and finding.get("phase") not in explained_phases
     ]
     return Excused(t.cast("Results", {**document, "judgement": judgement, "findings": findings}), misses, defects)
+
+
+def _failed_phases(document: Results) -> list[str]:
+    return [phase["name"] for phase in document["run"]["phases"] if phase["status"] == "failed"]
+
+
+def _provoked(document: Results, defect: str) -> Provoked:
+    """Return all that the table of causes traces to a defect, directly or through one miss.
+
+    No bound applies, because a reproducer makes its defect as bad as it can.
+    """
+    missed = [row for row in document["judgement"]["objectives"] if row["verdict"] != "pass" and "defect" not in row]
+    table = causes.Causes(document["measurements"], [row for row in missed if row["verdict"] == "fail"])
+    direct = [row for row in missed if causes.defect_explains(defect, row, document)]
+
+    def follows(effect: cause_evidence.Miss) -> bool:
+        return any(table.is_effect_of(cause, effect) for cause in direct if cause["verdict"] == "fail")
+
+    phases = {name: causes.failed_phase(name) for name in _failed_phases(document)}
+    return Provoked(
+        [row for row in missed if row in direct or follows(table.miss(row))],
+        {name for name, phase in phases.items() if table.explains(f"defect {defect}", phase) or follows(phase)},
+    )
 
 
 def _may_be_excused(row: Judgement) -> bool:

@@ -47,7 +47,7 @@ def _of_problem(problem: Problem, part: PartResult, earlier: Sequence[RowFailure
         return []
     members = [RowFailure(_check_failed_by(part, miss), part, miss, problem) for miss in misses]
     # The catch-all row says the least, so it takes only a problem that fits no other row, or a crash.
-    main = next((member for member in members if member.check is not OTHERS or _is_crash_or_defect(member)), members[0])
+    main = next((member for member in members if member.check is not OTHERS or _is_crash(member)), members[0])
     origin = next((other for other in earlier if other.cause is None and _recurs_as(other, main)), None)
     root = origin or main
     return [
@@ -58,8 +58,8 @@ def _of_problem(problem: Problem, part: PartResult, earlier: Sequence[RowFailure
     ]
 
 
-def _is_crash_or_defect(failure: RowFailure) -> bool:
-    return "defect" in failure.miss or cause_evidence.objective_id(failure.miss) in OTHERS.proof
+def _is_crash(failure: RowFailure) -> bool:
+    return cause_evidence.objective_id(failure.miss) in OTHERS.proof
 
 
 def _stands_alone(failure: RowFailure) -> bool:

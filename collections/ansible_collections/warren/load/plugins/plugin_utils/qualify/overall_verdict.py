@@ -9,7 +9,7 @@ import dataclasses
 import typing as t
 from collections.abc import Iterator, Sequence
 
-from ...module_utils.api.known_defects import DEFECTS, MANAGER_OUTAGE
+from ...module_utils.api.known_defects import ABSENT, SEEN
 from ...module_utils.judge.conclusion import decide, worst_first
 from ...module_utils.judge.model import RunVerdict
 from ...module_utils.text.units import all_of, pluralize
@@ -17,23 +17,13 @@ from ..measure.faults.write_check import met_deletes
 from ..report.model import Problem
 from ..results.model import program_of
 from ..series.record import Series
+from .answers import Answer, answers
 from .failures import failures
 from .machine_needs import named
 from .part_problems import command_for, merged, of_part, with_one_command
 from .part_results import PartResult, no_cluster_came_up, read_part, spoiled_parts
 from .parts import POWER_CUT, Qualification
-from .row_figures import outage_too_short
-from .scores import (
-    FAILED,
-    NOT_TESTED,
-    PASSED,
-    RowState,
-    Score,
-    measurements_by_part,
-    scores,
-    shown_defects,
-    untested_defects,
-)
+from .scores import FAILED, NOT_TESTED, PASSED, RowState, Score, scores
 
 
 class OverallVerdict(t.NamedTuple):
@@ -42,8 +32,7 @@ class OverallVerdict(t.NamedTuple):
     problems: list[Problem]
     verdict: RunVerdict
     green: bool
-    defects: list[str]
-    """The known defects that belong to the rows, except those that are listed as fixed."""
+    answers: list[Answer]
     reason: str
 
 
@@ -56,15 +45,15 @@ def judge(series: Series, plan: Qualification) -> OverallVerdict:
         plan = plan.without(name, reason) if name in unstarted else plan
     failed = failures(parts)
     rows = scores(plan, parts, failed)
-    problems = [*merged(parts, failed), *_gaps(plan, parts, rows)]
+    found = answers(plan, parts)
+    problems = [*merged(parts, failed), *_gaps(parts, rows, found)]
     # The parts share a machine, so what made one of them invalid has disturbed the whole scorecard.
     order = worst_first(disturbed=True)
     problems = with_one_command(sorted(problems, key=lambda problem: order.index(problem.verdict)))
     verdicts = [part.verdict for part in parts] + [problem.verdict for problem in problems]
     verdict, green = decide(verdicts, disturbed=True, convincing=all(part.green for part in parts))
-    defects = shown_defects(rows, parts)
-    reason = " ".join(_reason(verdict, plan, parts, rows, problems))
-    return OverallVerdict(parts, rows, problems, verdict, green, defects, reason)
+    reason = " ".join(_reason(verdict, plan, parts, rows, problems, found))
+    return OverallVerdict(parts, rows, problems, verdict, green, found, reason)
 
 
 def _with_way_out(part: PartResult, parts: Sequence[PartResult]) -> PartResult:
@@ -80,22 +69,25 @@ def _with_way_out(part: PartResult, parts: Sequence[PartResult]) -> PartResult:
 
 
 def outcome_text(part: PartResult) -> str:
-    """Return a part's verdict, with the known defects that it saw."""
+    """Return a part's verdict, with the known defects that it saw. A reproducer that passed gives its answer."""
+    if part.green and (row := part.measurements.defects.get(part.name)):
+        return row.state if row.state in (SEEN, ABSENT) else "not judged"
     defects = part.defects
     return f"{part.verdict}, with {pluralize(len(defects), 'known defect')}" if defects and part.green else part.verdict
 
 
-def _gaps(plan: Qualification, parts: Sequence[PartResult], rows: Sequence[Score]) -> Iterator[Problem]:
+def _gaps(parts: Sequence[PartResult], rows: Sequence[Score], found: Sequence[Answer]) -> Iterator[Problem]:
     """Yield the problems that no part has by itself."""
-    green_parts = {part.name for part in parts if part.green}
     for row in rows:
         if row.owed and (row.part is None or row.part.green):
             problem = Problem("not judged", f"The row {row.check.label} was not tested, because {row.reason}.")
             yield of_part(problem, row.part.name if row.part else row.check.parts[0])
-    for defect, (part, note) in untested_defects(plan, parts).items():
-        if part in green_parts:
-            title = f"The defect {defect} is listed as fixed, but was not tested: {note}."
-            yield of_part(Problem("not judged", title, effects=[f"See {DEFECTS[defect].reference}."]), part)
+    for answer in found:
+        if answer.owed and (answer.part is None or answer.part.green):
+            status = "is listed as fixed, but was" if answer.listed else "was"
+            title = f"The defect {answer.defect.id} {status} not tested: {answer.note}."
+            problem = Problem("not judged", title, effects=[f"See {answer.defect.reference}."])
+            yield of_part(problem, answer.part.name) if answer.part else problem
     if len({program_of(part.run.document).get("sha256") for part in parts if part.run} - {None, ""}) > 1:
         yield Problem("error", "The program changed between the parts.", advice="Run again, and leave its file alone.")
 
@@ -106,23 +98,23 @@ def _reason(
     parts: Sequence[PartResult],
     rows: Sequence[Score],
     problems: Sequence[Problem],
+    found: Sequence[Answer],
 ) -> Iterator[str]:
     def labels(state: RowState) -> list[str]:
         return [row.check.label for row in rows if row.state == state]
 
     names = [part.name for part in parts if part.verdict == verdict]
-    if failed := labels(FAILED):
+    failed, relapses = labels(FAILED), [answer.defect.id for answer in found if answer.is_relapse]
+    if failed:
         yield f"{pluralize(len(failed), 'row')} failed: {', '.join(failed)}."
-    elif verdict == "invalid":
-        yield f"Something other than Warren disturbed the {named(names)}."
-    elif problems and verdict != "inconclusive":
-        place = f"the {named(names)}" if names else "the scorecard"
-        yield f"No row failed, but {place} had {pluralize(len(problems), 'problem')}."
-    else:
-        yield f"No row failed, and {len(labels(PASSED))} of {len(rows)} passed."
-        if verdict == "inconclusive":
-            yield f"There were too few samples to be sure in {all_of(names)}."
-    if plan.only:
+    if relapses:
+        yield f"Listed as fixed, but seen: {', '.join(relapses)}."
+    if not (failed or relapses):
+        yield from _why_nothing_failed(verdict, names, rows, problems)
+    for answer in found:
+        if answer.defect.id in plan.only and not answer.is_relapse:
+            yield f"The defect {answer.defect.id} {'is' if answer.state == ABSENT else 'was'} {answer.state}."
+    if plan.only and not plan.only_reproduces:
         yield f"Only the {named(plan.only)} ran."
     cuts = [row.part.run for row in rows if row.check.id == POWER_CUT and row.state == PASSED and row.part]
     if any(run and not met_deletes(run.document["measurements"].audit_writes) for run in cuts):
@@ -131,17 +123,23 @@ def _reason(
         return
     if untested := labels(NOT_TESTED):
         yield f"Not tested: {', '.join(untested)}."
-    if (ids := untested_ids(plan, parts)) and not plan.only:
-        yield f"Listed as fixed, but tested by no part: {', '.join(ids)}."
+    if ids := [answer.defect.id for answer in found if answer.is_untested and answer.defect.id not in plan.only]:
+        yield f"Listed as fixed, but not tested: {', '.join(ids)}."
 
 
-def untested_ids(plan: Qualification, parts: Sequence[PartResult]) -> list[str]:
-    """Return the defects that are listed as fixed, and that no part could have shown."""
-    outage_hid_it = (
-        MANAGER_OUTAGE.id in plan.fixed
-        and MANAGER_OUTAGE.id not in plan.untested_ids
-        and outage_too_short(measurements_by_part(parts))
-    )
-    judged = {row.get("defect") for part in parts for row in part.judgements if row["verdict"] in ("pass", "fail")}
-    untested = [name for name in plan.untested_ids if name not in judged]
-    return [*untested, MANAGER_OUTAGE.id] if outage_hid_it else untested
+def _why_nothing_failed(
+    verdict: RunVerdict, names: Sequence[str], rows: Sequence[Score], problems: Sequence[Problem]
+) -> Iterator[str]:
+    """Explain a verdict that no row decided. ``names`` are the parts that have this verdict."""
+    if verdict == "invalid":
+        yield f"Something other than Warren disturbed the {named(names)}."
+    elif problems and verdict != "inconclusive":
+        place = f"the {named(names)}" if names else "the scorecard"
+        trouble = f"{place} had {pluralize(len(problems), 'problem')}."
+        if rows or names:
+            yield f"No row failed, but {trouble}" if rows else trouble.capitalize()
+    else:
+        if rows:
+            yield f"No row failed, and {sum(row.state == PASSED for row in rows)} of {len(rows)} passed."
+        if verdict == "inconclusive":
+            yield f"There were too few samples to be sure in {all_of(names)}."

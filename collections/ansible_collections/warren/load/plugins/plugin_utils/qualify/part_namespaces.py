@@ -15,6 +15,7 @@ import sys
 import tempfile
 from pathlib import Path
 
+from ...module_utils.api.known_defects import DEFECTS
 from ...module_utils.generator.side_by_side import namespaces
 from ...module_utils.node.inspection import host
 from ...module_utils.node.netns import netns_hosts
@@ -67,12 +68,13 @@ def isolation(cluster: Settings, series_folder: Path, part: str) -> launch.Isola
 
 def remove_folders(cluster: Settings, series_folder: Path) -> None:
     """Remove the state folders of the parts whose supervisors were killed. Raises ResultsError."""
-    hybrid_folder = str(_folder(cluster, series_folder, parts.HYBRID))
     try:
-        if os.path.isdir(hybrid_folder):  # its host's files and control groups lie elsewhere
-            netns_hosts.down(cluster["_network"]["directory"], sandbox_network.name_for(hybrid_folder), hybrid_folder)
-        for part in parts.NAMES:
-            state_folder.remove(str(_folder(cluster, series_folder, part)))
+        for part in (*parts.NAMES, *DEFECTS):
+            folder = str(_folder(cluster, series_folder, part))
+            # The files and control groups of hosts with real containers lie elsewhere.
+            if part in (parts.HYBRID, *DEFECTS) and os.path.isdir(folder):
+                netns_hosts.down(cluster["_network"]["directory"], sandbox_network.name_for(folder), folder)
+            state_folder.remove(folder)
     except (NetnsError, state_folder.StateFolderError, OSError) as error:
         raise ResultsError(f"The state of an interrupted part cannot be removed: {error}") from error
 

@@ -9,6 +9,7 @@ import dataclasses
 from collections.abc import Sequence
 from pathlib import Path
 
+from ...module_utils.api.known_defects import DEFECTS
 from ...module_utils.judge.blame import NO_LIMITS
 from ...module_utils.judge.model import Judgement, RunVerdict
 from ...module_utils.judge.rows import ObjectiveError
@@ -90,9 +91,11 @@ def read_part(series: Series, attempt: Attempt) -> PartResult:
             migrate_part(attempt.side, document)
             run = excuse(document)
             judgement = run.document["judgement"]
-            if attempt.side in WITH_CONTAINERS and (lack := _host_error(run.document)):
+            if attempt.side in (*WITH_CONTAINERS, *DEFECTS) and (lack := _host_error(run.document)):
                 unjudged = Problem("not judged", wording.sentence(lack, capital=True))
                 return PartResult(attempt.side, "not judged", False, attempt.seconds, [unjudged], run, folder, lack)
+            if attempt.side in DEFECTS and _only_lacks_evidence(run.document):
+                return PartResult(attempt.side, "pass", True, attempt.seconds, (), run, folder)
             problems = run_problems(run.document)
             if not (problems or judgement["green"]):
                 problems = (Problem(judgement["verdict"], wording.sentence(wording.verdict_parts(run.document)[1])),)
@@ -110,6 +113,13 @@ def read_part(series: Series, attempt: Attempt) -> PartResult:
     return PartResult(attempt.side, "error", False, attempt.seconds, [problem])
 
 
+def _only_lacks_evidence(document: Results) -> bool:
+    """Return whether nothing went wrong in a reproducer. It owes no verdict but its answer, which answers.py reads."""
+    judgement = document["judgement"]
+    seems_to_miss = any(row.get("failing") for row in judgement["objectives"] if row["verdict"] == "inconclusive")
+    return judgement["verdict"] in ("inconclusive", "not judged") and not seems_to_miss
+
+
 def _can_show_leaks(document: Results) -> bool:
     """Return whether the run's release looked for leaks, and had a real manager that runs no containers."""
     measurements, is_real = document["measurements"], "simulator" not in document["run"].get("marks", ())
@@ -125,8 +135,11 @@ def _host_error(document: Results) -> str:
 
 
 def no_cluster_came_up(parts: Sequence[PartResult]) -> bool:
-    """Return whether further parts would only fail to start too. A failed worker says nothing about hollow ones."""
-    return bool(parts) and all(part.never_came_up and part.name not in WITH_CONTAINERS for part in parts)
+    """Return whether further parts would only fail to start too.
+
+    A failed worker says nothing about hollow ones, and a reproducer may provoke a failed start.
+    """
+    return bool(parts) and all(part.never_came_up and part.name not in (*WITH_CONTAINERS, *DEFECTS) for part in parts)
 
 
 def spoiled_parts(parts: Sequence[PartResult]) -> dict[str, str]:
@@ -136,7 +149,7 @@ def spoiled_parts(parts: Sequence[PartResult]) -> dict[str, str]:
     may any part after a crash.
     """
     if no_cluster_came_up(parts):
-        return dict.fromkeys(NAMES, NO_CLUSTER)
+        return dict.fromkeys((*NAMES, *DEFECTS), NO_CLUSTER)
     for part in (part for part in parts if part.name in (LOAD, SERVICES)):
         missed = {row["id"] for row in part.judgements if row["verdict"] == "fail"}
         none_ran = part.measurements.await_.ever_running == 0

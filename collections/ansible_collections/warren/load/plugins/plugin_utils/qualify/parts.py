@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import heapq
 import typing as t
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
@@ -15,6 +16,7 @@ from ansible.template import Templar
 from ...module_utils.api import known_defects as known
 from ...module_utils.api.dialect import Dialect
 from ...module_utils.api.rollout_rpcs import UPDATE
+from ...module_utils.text.spelling import correction
 from ...module_utils.text.units import all_of, pluralize
 from ..ansible_glue import command_line, shell
 from ..ansible_glue.ansible_compat import DataLoader
@@ -22,6 +24,7 @@ from ..deploy import program_sources
 from ..paths import COLLECTION
 from ..phases.base import Span
 from ..phases.timing import span_text
+from ..plan import scenario_files
 from ..plan.plan import Plan
 from ..results.results_error import ResultsError
 from ..run import cluster_lookup
@@ -34,7 +37,7 @@ from ..settings.declarations import PREFIX, SETTINGS
 from ..settings.model import Settings
 from ..settings.public_variables import public_variables
 from ..settings.values import truncated_text
-from . import machine_needs
+from . import machine_needs, reproducers
 from .machine_needs import Need, named
 
 LOAD = "load"
@@ -71,15 +74,14 @@ SET_UP_SECONDS = (15.0, 50.0)  # to start a cluster, write the reports and remov
 MAX_AT_ONCE = 6  # parts side by side. They mostly wait for Warren's timers, so two CPUs are enough
 # The parts that get the machine to themselves: the load is timed, an election is sensitive to a busy CPU, and the
 # writes before the restart use all of it.
-ALONE = (LOAD, LEADER_LOSS, RESTART)
-# The defects that each part can find absent.
-_DEFECTS_BY_PART = {
-    LOAD: (known.PLACEMENT, known.HEARTBEATS, known.RECORDS, known.ORPHANS, known.LOST_UPDATES),
-    SERVICES: (known.ROLLING_UPDATE, known.FORGOTTEN_CONTAINERS),
-    LEADER_LOSS: (known.MANAGER_JOIN, known.FAILOVER),
-    OUTAGE: (known.MANAGER_OUTAGE,),
-    RESTART: (known.MANAGER_RESTART,),
-}
+ALONE = (
+    LOAD,
+    LEADER_LOSS,
+    RESTART,
+    *(name for name, defect in known.DEFECTS.items() if "idle machine" in defect.needs),
+)
+LEFT_OUT = "the chosen parts do not decide it"
+BEGUN_WITHOUT = "the scorecard was begun without it"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -91,7 +93,7 @@ class Part:
     variables: Mapping[str, object] = dataclasses.field(default_factory=dict)
     seconds: Span = (0.0, 0.0)
     tests: tuple[str, ...] = ()
-    """The ids of the known defects that it can find absent."""
+    """The ids of the known defects that it decides."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -104,6 +106,8 @@ class Qualification:
     fixed: list[str]
     only: tuple[str, ...] = ()
     """The parts that the user chose, if that leaves any out."""
+    untestable: Mapping[str, str] = dataclasses.field(default_factory=dict)
+    """Why no part can decide a defect that is listed as fixed, by its id."""
 
     def without(self, name: str, reason: str) -> Qualification:
         """Return the plan in which the part cannot run, for a reason that came up later."""
@@ -116,9 +120,26 @@ class Qualification:
         return [name for name, defect in known.DEFECTS.items() if _not_listed(defect) in self.obstacles.values()]
 
     @property
+    def only_reproduces(self) -> bool:
+        """Whether the user chose nothing but reproducers."""
+        return bool(self.only) and set(self.only) <= set(known.DEFECTS)
+
+    def deciders(self, defect: str) -> list[str]:
+        """Return the parts that decide a defect. Its reproducer, if that runs, has the last word."""
+        names = [part.name for part in self.parts if defect in part.tests]
+        return [defect] if defect in names else names
+
+    @property
     def untested_ids(self) -> list[str]:
-        """The defects that are listed as fixed, and that no part tests."""
-        return [name for name in self.fixed if not any(name in part.tests for part in self.parts)]
+        """The defects that are listed as fixed, and that no part decides."""
+        return [name for name in self.fixed if not self.deciders(name)]
+
+    def why_untested(self, defect: str) -> str:
+        """Return why no part decides a defect. A part that could only repeat a miss is dropped from the plan."""
+        dropped = (
+            self.obstacles[name] for name in (defect, *known.DEFECTS[defect].covered_by) if name in self.obstacles
+        )
+        return self.untestable.get(defect) or (LEFT_OUT if self.only else next(dropped, "no part tests it"))
 
 
 def parse_names(value: object) -> tuple[str, ...]:
@@ -128,12 +149,16 @@ def parse_names(value: object) -> tuple[str, ...]:
     # A list stays text after -e name=, and in the settings of the GitHub action.
     entries = value if isinstance(value, list) else str(value).strip("[] ").split(",")
     names = [str(entry).strip(" \"'") for entry in entries]
-    if not names or not set(names) <= set(NAMES):
-        raise ResultsError(
-            f"part is {truncated_text(value)!r}: give one or more of {', '.join(NAMES)}, with commas and no spaces "
-            "between them, or leave it out."
-        )
-    return tuple(name for name in NAMES if name in names)
+    valid = (*NAMES, *known.DEFECTS)
+    if names and set(names) <= set(valid):
+        return tuple(name for name in valid if name in names)
+    corrections = [name if name in valid else correction(name, valid) for name in names]
+    if corrections and all(corrections):
+        raise ResultsError(f"part is {truncated_text(value)!r}: did you mean {','.join(corrections)}?")
+    raise ResultsError(
+        f"part is {truncated_text(value)!r}: give one or more of {', '.join(NAMES)}, or ids from {known.MANUAL}, "
+        "with commas and no spaces between them, or leave it out."
+    )
 
 
 class Planner:
@@ -162,21 +187,35 @@ class Planner:
         """Return the plan for all parts that apply, or for those named. Raises ResultsError or ScenarioError."""
         obstacles = {name: reason for name, reason in self._obstacles() if reason}
         if resumed and not only:
-            obstacles = dict.fromkeys(_never_owed(resumed), "the scorecard was begun without it") | obstacles
+            obstacles = dict.fromkeys(_never_owed(resumed), BEGUN_WITHOUT) | obstacles
         if WORKER in only and self._has_real_workers:
             raise ResultsError(f"part names {WORKER}, but all parts have real workers here: choose {SERVICES} instead.")
-        if name := next((name for name in only if name in obstacles), None):
-            raise ResultsError(f"part names {name}, which cannot run, because {obstacles[name]}: choose other parts.")
+        fixed = self._cluster["fixed"]
+        asked = [defect for name, defect in known.DEFECTS.items() if name in (*fixed, *only)]
+        untestable = {defect.id: reason for defect in asked if (reason := self._why_untestable(defect))}
+        reasons = obstacles | untestable
+        if name := next((name for name in only if name in reasons), None):
+            raise ResultsError(f"part names {name}, which cannot run, because {reasons[name]}: choose other parts.")
         settings = {name: overrides for name, overrides in self._settings(obstacles).items() if name not in obstacles}
-        chosen = list(only or settings)
-        if resumed and chosen != (begun := resumed.order()) and set(begun) <= set(settings):
+        testable = [defect for defect in asked if defect.id not in untestable]
+        covered = {
+            name: [defect.id for defect in testable if self._covers(name, overrides, defect)]
+            for name, overrides in settings.items()
+        }
+        added = [name for name in fixed if name not in untestable and not any(name in ids for ids in covered.values())]
+        if resumed and not only and not resumed.identity.get(CHOSEN):
+            untestable |= {name: BEGUN_WITHOUT for name in added if name not in resumed.order()}
+        whole = [*settings, *(name for name in added if name not in untestable)]
+        settings |= {defect.id: self._reproducer_settings(defect) for defect in testable}
+        chosen = list(only or whole)
+        if resumed and chosen != (begun := resumed.order()) and set(begun) <= {*settings, *known.DEFECTS}:
             message = f"{resumed.folder.name} was begun with the {named(begun)}. To resume it"
             raise ResultsError(shell.with_command(message, command_line.with_settings(part=",".join(begun))))
-        if needs := {name: need for name in chosen if (need := self._need(name))}:
+        if needs := {name: need for name in chosen if (need := self._need(name, settings[name]))}:
             remaining = [name for name in chosen if name not in needs]
             raise ResultsError(machine_needs.refusal(needs, remaining, resumes=resumed is not None))
-        parts = [self._part(name, settings[name], obstacles) for name in chosen]
-        return Qualification(parts, obstacles, self._cluster["fixed"], only if len(chosen) < len(settings) else ())
+        parts = [self._part(name, settings[name], obstacles, covered.get(name, [name])) for name in chosen]
+        return Qualification(parts, obstacles, fixed, () if set(whole) <= set(chosen) else only, untestable)
 
     def _dialect(self) -> dict[str, object]:
         """Return the program's dialect as a setting. The settings alone cannot tell that of a script."""
@@ -225,13 +264,7 @@ class Planner:
     def _obstacles(self) -> Iterator[tuple[str, str]]:
         """Yield ``(name, reason)`` for the parts, and for UPDATE, that may not apply. "" means that one does."""
         cluster = self._cluster
-        if cluster["simulated"]:
-            can_update = self._public.get("dialect") != Dialect.TASKS
-        else:
-            can_update = program_sources.has_rpc(
-                cluster["binary"], cluster["binary_sha256"], Path(cluster["programs_dir"]), UPDATE
-            )
-        yield UPDATE, "" if can_update else f"the API has no {UPDATE}"
+        yield UPDATE, self._why_no_rpc(UPDATE)
         if not self._has_real_workers and (reason := self._why_no_real_worker()):
             yield WORKER, reason
         yield HYBRID, self._why_no_hybrid_node()
@@ -249,8 +282,55 @@ class Planner:
         if not cluster["_embedded"]:
             yield POWER_CUT, "it needs the sandbox"
 
-    def _need(self, name: str) -> Need | None:
+    def _why_no_rpc(self, method: str) -> str:
+        cluster = self._cluster
+        if cluster["simulated"]:
+            has_rpc = self._public.get("dialect") != Dialect.TASKS
+        else:
+            folder = Path(cluster["programs_dir"])
+            has_rpc = program_sources.has_rpc(cluster["binary"], cluster["binary_sha256"], folder, method)
+        return "" if has_rpc else f"the API has no {method}"
+
+    def _reproducer_settings(self, defect: known.Defect) -> dict[str, object]:
+        """Return the settings that a reproducer overrides. The user's settings describe only the build and hosts."""
+        scenario, cluster = reproducers.scenario_of(defect), self._cluster
+        is_real = scenario.settings.get("worker_kind") == "real"
+        ignored = [*reproducers.LOAD_SETTINGS, *(NOT_FOR_THE_WORKER if is_real and cluster["_embedded"] else ())]
+        settings = self._common_overrides | {name: "" for name in ignored if self._public.given(name) is not None}
+        settings |= {"scale": "small", "managers": 1, "workers": SANDBOX_WORKERS, "scenario_file": scenario.path}
+        if not is_real:  # what hollow workers imitate could hide the answer, or pass for the defect
+            settings["repairs"] = ",".join(dict.fromkeys([*cluster["repairs"], *known.OF_HOLLOW_WORKERS]))
+        settings |= scenario.settings
+        if not (cluster["_embedded"] or cluster["hollow_workers"]):  # each host of the inventory is one worker
+            del settings["workers"]
+        return settings
+
+    def _why_untestable(self, defect: known.Defect) -> str:
+        """Return why a defect's reproducer cannot decide it with this build and inventory, or ""."""
+        scenario, cluster = scenario_files.reproducer(defect.id), self._cluster
+        if scenario is None:
+            return defect.why_no_reproducer or "it has no reproducer"
+        if cluster["simulated"] and defect.switch != "simulator":
+            return "the simulator cannot show that it is absent"
+        lacks_workers = scenario.settings.get("worker_kind") == "real" and not self._has_real_workers
+        if lacks_workers and (reason := self._why_no_real_worker()):
+            return reason
+        if unlisted := [name for name in defect.after if name not in cluster["fixed"]]:
+            return _not_listed(known.DEFECTS[unlisted[0]])
+        if reason := next(filter(None, map(self._why_no_rpc, defect.rpcs)), ""):
+            return reason
+        hosts = t.cast("Mapping[str, list[str]]", self._variables["groups"]).get("managers", ())
+        own = self._derive(self._reproducer_settings(defect) | self._dialect())
+        return reproducers.obstacle(defect, own, len(hosts))
+
+    def _covers(self, name: str, settings: Mapping[str, object], defect: known.Defect) -> bool:
+        """Return whether a part decides a defect, so that a scorecard needs no reproducer for it."""
+        return name in defect.covered_by and reproducers.is_matched(defect, self._derive(settings))
+
+    def _need(self, name: str, settings: Mapping[str, object]) -> Need | None:
         """Return what keeps a part that applies from running here."""
+        if name in known.DEFECTS:
+            return reproducers.machine_need(known.DEFECTS[name], self._derive(settings))
         if name in WITH_CONTAINERS:
             if need := machine_needs.of_containers():
                 return need
@@ -288,27 +368,15 @@ class Planner:
             return "it needs three manager hosts"
         return "it needs the dialect `tasks`" if self._cluster["simulated"] else _not_listed(known.MANAGER_JOIN)
 
-    def _part(self, name: str, settings: Mapping[str, object], obstacles: Mapping[str, str]) -> Part:
+    def _part(self, name: str, settings: Mapping[str, object], obstacles: Mapping[str, str], tests: list[str]) -> Part:
         variables = self._variables_for(settings) | {"_load_scorecard": name in (LOAD, SERVICES)}
         run = Run(Variables({**self._variables, **variables, "load_scenario": ""}, self._templar, self._loader))
         if errors := run.settings["errors"]:
             raise ResultsError(errors[0])
         managers, workers = len(run.settings["manager_hosts"]), run.workers.hollow + run.workers.real
         low, high = Plan(run.schedule, "", managers, workers, "", {}, ()).durations()["total"]
-        tests = [
-            defect.id for defect in _DEFECTS_BY_PART.get(name, ()) if self._can_rule_out(defect, workers, obstacles)
-        ]
         seconds = low + SET_UP_SECONDS[0], high + SET_UP_SECONDS[1]
         return Part(name, _describe(name, run.settings, obstacles), variables, seconds, tuple(tests))
-
-    def _can_rule_out(self, defect: known.Defect, workers: int, obstacles: Mapping[str, str]) -> bool:
-        needs = {
-            known.PLACEMENT: workers > 1,
-            known.ROLLING_UPDATE: UPDATE not in obstacles,
-            known.MANAGER_JOIN: self._cluster["tls"] != "plaintext",
-        }
-        simulated = self._cluster["simulated"] and defect.switch != "simulator"
-        return needs.get(defect, True) and not simulated and (self._has_real_workers or not defect.of_worker)
 
     def _variables_for(self, settings: Mapping[str, object]) -> dict[str, object]:
         """Return the variables that override these settings, also if the user gave them by their short names."""
@@ -340,6 +408,8 @@ def _never_owed(series: Series) -> list[str]:
 
 
 def _describe(name: str, settings: Settings, obstacles: Mapping[str, str]) -> str:
+    if name in known.DEFECTS:
+        return reproducers.scenario_of(known.DEFECTS[name]).description
     updates = [] if UPDATE in obstacles else ["updates"]
     steps = ["resizes", "deletes", *updates, "kills containers"]
     return {
@@ -361,16 +431,24 @@ def can_overlap(pending: Sequence[str]) -> list[str]:
     return names if len(names) > 1 else []
 
 
+def _time_side_by_side(seconds: Sequence[float]) -> float:
+    """Return how long parts take if each starts as soon as fewer than MAX_AT_ONCE are running."""
+    ends = [0.0] * MAX_AT_ONCE
+    for length in seconds:
+        heapq.heapreplace(ends, ends[0] + length)
+    return max(ends)
+
+
 def plan_lines(plan: Qualification, pending: Sequence[str], why_in_turn: str = "") -> Iterator[str]:
     """Yield the plan, with the time that the ``pending`` parts take."""
     overlapping = [] if why_in_turn else can_overlap(pending)
     # Parts that start together share the CPUs while they start and stop their clusters.
-    delay = [seconds * max(0, len(overlapping) / 2 - 1) for seconds in SET_UP_SECONDS]
+    delay = [seconds * max(0, min(len(overlapping), MAX_AT_ONCE) / 2 - 1) for seconds in SET_UP_SECONDS]
     spans = {part.name: part.seconds for part in plan.parts}
     spans |= {name: (spans[name][0] + delay[0], spans[name][1] + delay[1]) for name in overlapping}
     total = [
         sum(spans[name][bound] for name in pending if name not in overlapping)
-        + max((spans[name][bound] for name in overlapping), default=0.0)
+        + _time_side_by_side([spans[name][bound] for name in overlapping])
         for bound in (0, 1)
     ]
     heading, done_count = (
@@ -381,15 +459,17 @@ def plan_lines(plan: Qualification, pending: Sequence[str], why_in_turn: str = "
         yield f"{heading}: {span_text(total)}"
     else:
         yield f"{heading}: {done_count} done, {span_text(total)} left" if pending else f"{heading}: all done"
+    width = max(PART_WIDTH, *(len(part.name) for part in plan.parts))
     for part in plan.parts:
-        yield f"  {part.name:<{PART_WIDTH}} {span_text(spans[part.name]):>12}  {part.does}"
+        yield f"  {part.name:<{width}} {span_text(spans[part.name]):>12}  {part.does}"
     if overlapping:
         yield f"{all_of(overlapping)} run side by side"
     elif why_in_turn:
         yield f"the parts run in turn, because {why_in_turn}"
-    if plan.only:
-        return
-    for name, reason in plan.obstacles.items():
+    for name, reason in () if plan.only else plan.obstacles.items():
         yield f"not tested: {'update' if name == UPDATE else name}, because {reason}"
-    if plan.untested_ids:
-        yield f"listed as fixed, but tested by no part: {', '.join(plan.untested_ids)}"
+    by_reason: dict[str, list[str]] = {}
+    for name in plan.untested_ids:
+        by_reason.setdefault(plan.why_untested(name), []).append(name)
+    for reason, ids in by_reason.items():
+        yield f"listed as fixed, but not tested, because {reason}: {', '.join(ids)}"

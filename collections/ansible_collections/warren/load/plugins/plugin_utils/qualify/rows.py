@@ -238,7 +238,9 @@ GUIDE = tuple(
     for name, row in row_defaults.built_in().items()
     if "guide" in row.get("traits", ())
 )
+_OF_DEFECT = {name: Guarantee(name, name, name, (), ()) for name in known.DEFECTS}
 
 
 def check_of_defect(defect: str) -> Guarantee:
-    return next((check for check in CHECKS if known.DEFECTS[defect] in check.defects), OTHERS)
+    """Return the guarantee that a defect breaks. One that no row names stands for itself."""
+    return next((check for check in CHECKS if known.DEFECTS[defect] in check.defects), _OF_DEFECT[defect])

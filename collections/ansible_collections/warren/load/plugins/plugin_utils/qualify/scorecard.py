@@ -11,7 +11,7 @@ import typing as t
 from collections.abc import Iterator, Sequence
 from pathlib import Path, PurePath
 
-from ...module_utils.api.known_defects import DEFECTS, MANUAL
+from ...module_utils.api.known_defects import ABSENT, DEFECTS, SEEN
 from ...module_utils.judge.conclusion import reservation
 from ...module_utils.text.units import clock, pluralize
 from ..compare.reports.set_report import GATE, SCHEMA, with_blocks
@@ -29,16 +29,18 @@ from ..results.plain_data import encode
 from ..results.run_folders import write
 from ..series.record import Series
 from . import part_warnings
+from .answers import Answer, in_table, offers
 from .machine_needs import named
-from .overall_verdict import judge, outcome_text, untested_ids
+from .overall_verdict import judge, outcome_text
 from .part_problems import of_part, with_one_command
 from .part_results import NO_CLUSTER, PartResult, no_cluster_came_up
-from .parts import LOAD, NAMES, WITH_CONTAINERS, WORKER, Qualification
+from .parts import LOAD, NAMES, WORKER, Qualification
 from .rows import GUIDE, START
-from .scores import FAILED, KNOWN_DEFECT, NOT_TESTED, PASSED, RowState, Score, untested_defects
+from .scores import FAILED, KNOWN_DEFECT, NOT_TESTED, PASSED, RowState, Score
 
 MIN_LAST_CELL = 24  # columns
 ROWS = "warren.load.scorecard"  # the JUnit class of the rows
+ANSWERS = "warren.load.defects"  # that of the known defects
 _SIGNS: dict[RowState, str] = {PASSED: "✓", FAILED: "✗", KNOWN_DEFECT: "~", NOT_TESTED: "–"}
 _CASE_STATES: dict[RowState, CaseState] = {PASSED: "passed", FAILED: "failure"}
 _STYLES: dict[RowState, str] = {PASSED: "pass", FAILED: "fail", KNOWN_DEFECT: "warning", NOT_TESTED: "not judged"}
@@ -47,16 +49,21 @@ _STYLES: dict[RowState, str] = {PASSED: "pass", FAILED: "fail", KNOWN_DEFECT: "w
 @dataclasses.dataclass(frozen=True, kw_only=True)
 class Scorecard(Report):
     rows: Sequence[Score]
+    answers: Sequence[Answer]
+    """The known defects that have a row."""
+    offers: Sequence[tuple[str, str]]
     caveats: Sequence[str]
     summary: dict[str, object]
     """The content of summary.json."""
 
 
 def report(series: Series, plan: Qualification) -> Scorecard:
-    parts, rows, problems, verdict, green, defects, reason = judge(series, plan)
+    parts, rows, problems, verdict, green, found, reason = judge(series, plan)
+    defects = [answer.defect.id for answer in found if answer.state == SEEN and not answer.listed]
+    answers, next_steps = [answer for answer in found if in_table(plan, answer)], list(offers(plan, found))
     headline = verdict.upper()
-    if defects and green:
-        headline += f", with {pluralize(len(defects), 'known defect')}"
+    if green and (count := sum(answer.state == SEEN for answer in answers)):
+        headline += f", with {pluralize(count, 'known defect')}"
     caveats = [] if no_cluster_came_up(parts) else list(_caveats(plan, parts))
     warnings = [
         dataclasses.replace(warning, sentence=f"{part.name}: {warning.sentence}")
@@ -68,6 +75,7 @@ def report(series: Series, plan: Qualification) -> Scorecard:
         state = "failure" if verdict == "fail" else "error"
     texts = [warning.sentence for warning in warnings]
     gate = JUnitCase(GATE, "The build is sound", state, series.seconds, verdict, output="\n".join(texts))
+    cases = [*map(_case, rows), *map(_answer_case, found), with_blocks(gate, reason, problems)]
     return Scorecard(
         title="Warren Scorecard",
         subject=_subject(parts, series.seconds),
@@ -79,20 +87,26 @@ def report(series: Series, plan: Qualification) -> Scorecard:
         problems=tuple(problems),
         logs=[path for part in parts if not part.green for path in _log_paths(part, series.folder)],
         warnings=warnings,
-        sections=[*_sections(rows, parts, caveats, texts), *_defect_sections(plan, parts)],
-        suite=current_suite([*map(_case, rows), with_blocks(gate, reason, problems)], green=green, verdict=verdict),
+        sections=[
+            *_sections(rows, _answer_section(answers, next_steps), parts, caveats, texts),
+            *_defect_sections(plan, parts),
+        ],
+        suite=current_suite(cases, green=green, verdict=verdict),
         rows=rows,
-        caveats=[f"Known defects are explained in {MANUAL}.", *caveats] if defects else caveats,
+        answers=answers,
+        offers=next_steps,
+        caveats=caveats,
         summary={
             "schema": SCHEMA,
             "verdict": verdict,
             "green": green,
             "summary": reason,
             "known_defects": defects,
-            "untested_fixed": [*untested_ids(plan, parts), *untested_defects(plan, parts)],
+            "untested_fixed": [answer.defect.id for answer in found if answer.is_untested],
             "only_part": ",".join(plan.only) or None,
             "warnings": texts,
             "rows": [_row_data(row, series.folder) for row in rows],
+            "defects": [_answer_data(answer, series.folder) for answer in found],
             "parts": [_part_data(part, series.folder) for part in parts],
         },
     )
@@ -117,10 +131,10 @@ def _caveats(plan: Qualification, parts: Sequence[PartResult]) -> Iterator[str]:
     if "simulator" in marks:
         yield wording.MARK_SENTENCES["simulator"]
     elif "hollow" in marks and (
-        real := [part.name for part in parts if part.name in WITH_CONTAINERS and not part.host_error]
+        real := [part.name for part in parts if part.run and not (part.has_hollow_workers or part.host_error)]
     ):
         yield f"The workers are hollow (simulated), except in the {named(real)}."
-    elif "hollow" in marks and WORKER not in plan.obstacles:
+    elif "hollow" in marks and WORKER not in plan.obstacles and not plan.only_reproduces:
         yield f"The workers are hollow (simulated). To test your build's worker, run the part {WORKER}."
     elif "hollow" in marks:
         yield "The workers are hollow (simulated)."
@@ -150,6 +164,34 @@ def _result_text(row: Score) -> str:
     return row.measured or row.reason or row.state
 
 
+def _answer_state(answer: Answer) -> RowState:
+    if answer.state == SEEN:
+        return FAILED if answer.listed else KNOWN_DEFECT
+    return PASSED if answer.state == ABSENT else NOT_TESTED
+
+
+def _evidence_text(answer: Answer) -> str:
+    return f"{answer.note}; for example, {answer.example}" if answer.example else answer.note
+
+
+def _answer_section(answers: Sequence[Answer], next_steps: Sequence[tuple[str, str]]) -> Section:
+    rows = [
+        (
+            Note(answer.defect.id, link=(answer.part and answer.part.folder) or ""),
+            Note(f"{_SIGNS[_answer_state(answer)]} {answer.state}", _STYLES[_answer_state(answer)]),
+            "yes" if answer.listed else "no",
+            _evidence_text(answer),
+        )
+        for answer in answers
+    ]
+    return Section(
+        "answers",
+        "Known defects",
+        tables=[Table(("", "Result", "Listed as fixed", "Evidence"), rows, labeled=True)] if rows else [],
+        items=[Note(f"{text} `{option}`." if option else text) for text, option in next_steps],
+    )
+
+
 def _defect_sections(plan: Qualification, parts: Sequence[PartResult]) -> Iterator[Section]:
     """Yield a section that explains the known defects that the page can name."""
     ids = {*plan.fixed, *plan.assumed, *(name for part in parts if part.run for name in part.run.defects)}
@@ -166,7 +208,11 @@ def _defect_sections(plan: Qualification, parts: Sequence[PartResult]) -> Iterat
 
 
 def _sections(
-    rows: Sequence[Score], parts: Sequence[PartResult], caveats: Sequence[str], warnings: Sequence[str]
+    rows: Sequence[Score],
+    defects: Section,
+    parts: Sequence[PartResult],
+    caveats: Sequence[str],
+    warnings: Sequence[str],
 ) -> list[Section]:
     def label(row: Score) -> Note:
         return Note(row.check.label, link=(row.part and row.part.folder) or "")
@@ -196,6 +242,7 @@ def _sections(
     return [
         *([Section("caveats", "", paragraphs=list(map(Note, caveats)))] if caveats else []),
         *(Section(*names, tables=[table]) for names, table in tables.items() if table.rows),
+        *([defects] if defects.tables or defects.items else []),
         *([Section("warnings", "Warnings", items=list(map(Note, warnings)))] if warnings else []),
         Section(
             "parts",
@@ -221,6 +268,8 @@ def lines(card: Scorecard, path: str, columns: int = WIDTH) -> list[Line]:
         list(with_command(summary, "", "", columns, _STYLES[NOT_TESTED])) if left_out else [],
         [line for warning in card.warnings for line in with_command(warning.sentence, "", "! ", columns, "warning")],
         [line for text in card.caveats for line in with_command(text, "", "", columns, "mark")],
+        list(_answer_lines(card.answers, columns)),
+        [line for text, option in card.offers for line in with_command(text, option, "", columns)],
         [[("Verdict: ", ""), (card.headline, card.style)], *with_command(card.sentence, "", "  ", columns)],
     ]
     title, *body = summary_lines(card.title, blocks, columns)
@@ -243,6 +292,16 @@ def _check_lines(rows: Sequence[Score], columns: int) -> Iterator[Line]:
     for row in rows:
         name = f"{_SIGNS[row.state]} {pad(row.check.label, label_width)}"
         yield from _aligned(name, "  ", _result_text(row), _STYLES[row.state], columns)
+
+
+def _answer_lines(answers: Sequence[Answer], columns: int) -> Iterator[Line]:
+    if answers:
+        yield [("Known defects:", "")]
+    id_width = max((width(answer.defect.id) for answer in answers), default=0)
+    for answer in answers:
+        state = _answer_state(answer)
+        name = f"{_SIGNS[state]} {pad(answer.defect.id, id_width)}"
+        yield from _aligned(name, "  ", f"{answer.state}: {_evidence_text(answer)}", _STYLES[state], columns)
 
 
 def _aligned(name: str, middle: str, text: str, style: str, columns: int) -> Iterator[Line]:
@@ -268,11 +327,23 @@ def _case(row: Score) -> JUnitCase:
         ROWS, f"{row.check.id}: {row.check.junit_name}", state, row.part.seconds if row.part else 0.0, row.state
     )
     message = "" if row.state == PASSED else f"{row.state}: {row.reason}"
-    problems = row.part.problems if row.part and state in ("failure", "error") else ()
-    case = with_blocks(
-        case, message, with_one_command([of_part(problem, row.part.name) for problem in problems if row.part])
-    )
+    case = _with_problems(case, message, row.part)
     return dataclasses.replace(case, output=", limit ".join(filter(None, _target_cells(row))) or row.measured or "")
+
+
+def _answer_case(answer: Answer) -> JUnitCase:
+    state = _CASE_STATES.get(_answer_state(answer), "error" if answer.owed else "skipped")
+    seconds, evidence = answer.part.seconds if answer.part else 0.0, _evidence_text(answer)
+    case = JUnitCase(ANSWERS, f"{answer.defect.id}: The known defect is absent", state, seconds, answer.state)
+    case = _with_problems(case, "" if answer.state == ABSENT else f"{answer.state}: {evidence}", answer.part)
+    return dataclasses.replace(case, output=evidence if answer.state == ABSENT else "")
+
+
+def _with_problems(case: JUnitCase, message: str, part: PartResult | None) -> JUnitCase:
+    """Return the case with its message, and with the part's problems if it is red."""
+    is_red = case.state in ("failure", "error")
+    problems = [of_part(problem, part.name) for problem in part.problems] if part and is_red else []
+    return with_blocks(case, message, with_one_command(problems))
 
 
 def _page_path(part: PartResult | None, home: Path) -> str | None:
@@ -297,6 +368,20 @@ def _row_data(row: Score, home: Path) -> dict[str, object]:
     }
     source = {"defects": list(row.defects), "part": row.part and row.part.name, "page": _page_path(row.part, home)}
     return {**data, **(target or {}), **source}
+
+
+def _answer_data(answer: Answer, home: Path) -> dict[str, object]:
+    return {
+        "id": answer.defect.id,
+        "state": answer.state,
+        "listed": answer.listed,
+        "count": answer.count,
+        "of": answer.of,
+        "note": answer.note,
+        "example": answer.example or None,
+        "part": answer.part and answer.part.name,
+        "page": _page_path(answer.part, home),
+    }
 
 
 def _part_data(part: PartResult, home: Path) -> dict[str, object]:

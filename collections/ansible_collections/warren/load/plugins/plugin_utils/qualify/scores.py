@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 import typing as t
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 
 from ...module_utils.api import known_defects as known
 from ...module_utils.api.rollout_rpcs import UPDATE
@@ -80,13 +80,6 @@ def _is_evidence_for(judgement: Judgement, check: Guarantee) -> bool:
         cause_evidence.objective_id(judgement) in (*check.proof, *check.proof_if_planned)
         or judgement.get("step") in check.steps
     )
-
-
-def shown_defects(rows: Sequence[Score], parts: Sequence[PartResult]) -> list[str]:
-    """Return the known defects that a part saw, without those of the rows that are left out."""
-    checks = {row.check for row in rows}
-    seen_defects = {defect for part in parts for defect in part.defects}
-    return [defect for defect in known.DEFECTS if defect in seen_defects and check_of_defect(defect) in checks]
 
 
 def _summary(failure: RowFailure) -> str:
@@ -197,15 +190,3 @@ def _why_not_judged(row: Judgement, run: Excused) -> str:
     if row["id"] == "worker-memory" and "hollow" in run.document["run"].get("marks", ()):
         return "the workers are hollow"
     return row["note"]
-
-
-def untested_defects(plan: Qualification, parts: Sequence[PartResult]) -> Mapping[str, tuple[str, str]]:
-    """Return ``{defect: (part, reason)}`` for each defect listed as fixed that was to be tested, but was not."""
-    judged = {row.get("defect") for part in parts for row in part.judgements if row["verdict"] in ("pass", "fail")}
-    notes = {(part.name, row.get("defect")): row["note"] for part in parts for row in part.judgements}
-    return {
-        defect: (part.name, notes.get((part.name, defect), "the part was aborted"))
-        for part in plan.parts
-        for defect in part.tests
-        if defect in plan.fixed and defect not in judged
-    }

@@ -179,6 +179,7 @@ class Environment(t.TypedDict, total=False):
     generators: t.Annotated[list[str], Doc("The hosts that shared the planned calls. Absent if there was only one.")]
     costs: str
     clock_factor: float
+    reproduces: t.Annotated[str, Doc("The id of the known defect whose reproducer the run is. Absent in other runs.")]
 
 
 class Terms(t.TypedDict, total=False):

@@ -162,6 +162,7 @@ def derive(
         templar, loader, variables, {name: default[0] for name, default in defaults.items()}, changes
     )
     public.errors += errors
+    scenario_path = _scenario_path(str(public.given("scenario_file") or ""))
     surroundings = Surroundings(
         cpus=usable_cpus(),
         host=host,
@@ -176,7 +177,8 @@ def derive(
         root=state_folder.is_root(),
         is_base=bool(variables.get("_load_is_base")),
         cuts_power=cuts_power,
-        hybrid=_scenario_path(str(public.given("scenario_file") or "")) == str(scenario_files.HYBRID_PART),
+        hybrid=scenario_path == str(scenario_files.HYBRID_PART),
+        reproduces=scenario_files.defect_of(scenario_path),
         plans_load="services" in USED.get(templar.template(variables.get("settings_playbook", "")), ALL),
         folder=caller_folder(),
         running=running_nodes,

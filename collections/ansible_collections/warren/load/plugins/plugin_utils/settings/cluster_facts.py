@@ -23,6 +23,7 @@ from .cluster.inventory import NETNS_CONNECTION, Surroundings
 from .cluster.topology import WORDS, ClusterTopology
 from .declarations import HOST_CREATION, PER_HOST, SETTINGS
 from .declared import Declared
+from .fixed_defects import fixed_defects
 from .model import (
     ApiSettings,
     FaultPlan,
@@ -62,7 +63,8 @@ def derive(public: Public, surroundings: Surroundings) -> Settings:
         **_connection(cluster),
         **(monitoring := _processes(cluster)),
         **_load(cluster, monitoring["samplers"]),
-        "judged_fixed": [] if surroundings.is_base else cluster.fixed,
+        "judged_fixed": [] if surroundings.is_base else fixed_defects(public),
+        "_reproduces": surroundings.reproduces,
         "_flags": {},
         "_notes": cluster.notes() + _idle_repair_notes(cluster, declared["repairs"]),
         "_start_errors": cluster.start_errors,

@@ -297,7 +297,8 @@ class Settings(Declared, NodeSettings, HostSettings, PathSettings, ApiSettings, 
     """The declared settings, plus the values derived from them and from the inventory."""
 
     errors: list[str]
-    judged_fixed: list[str]  # `fixed`, or nothing for the base of a comparison
+    judged_fixed: list[str]  # the listed ones of `fixed`, or nothing for the base of a comparison
+    _reproduces: str  # the id of the known defect whose reproducer the scenario is, or ""
     _start_errors: list[str]  # those of the errors that matter only if nodes or a load are to start
     _flags: dict[str, list[str]]
     _notes: list[str]

@@ -19,3 +19,4 @@ class DefectRow(Record):
     of: Whole = ABSENT
     doubtful: bool = ABSENT  # its symptom showed, but a crash or failed heartbeats may explain that
     note: str
+    example: str = ABSENT  # one of the cases that were counted

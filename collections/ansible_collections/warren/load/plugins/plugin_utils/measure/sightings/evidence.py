@@ -21,12 +21,16 @@ MAX_FAILED_HEARTBEATS = 0.1
 
 
 class Sighting(t.NamedTuple):
-    """The defect showed ``times`` in ``chances``. ``note`` says that in words. ``doubt`` names another cause."""
+    """The defect showed ``times`` in ``chances``. ``note`` says that in words. ``doubt`` names another cause.
+
+    ``example`` is a clause about one of the cases, with the names by which a reader can find it in the logs.
+    """
 
     times: int
     chances: int
     note: str
     doubt: str = ""
+    example: str = ""
 
 
 class MeasuredRun(t.NamedTuple):
@@ -37,6 +41,11 @@ class MeasuredRun(t.NamedTuple):
     @property
     def clock_factor(self) -> float:
         return self.environment.get("clock_factor") or 1.0
+
+    @property
+    def reproduces(self) -> str:
+        """The id of the defect whose reproducer this run is, or ""."""
+        return self.environment.get("reproduces", "")
 
     @property
     def real_workers(self) -> bool:

@@ -43,6 +43,7 @@ def check(run: Run, host: StageHost) -> None:
     with run.phase("preflight"):
         try:
             scenario, prepared = cluster_lookup.scenario(*context), run.read_scenario()
+            _check_reproducer(run)
             _check_forks(run, prepared)
             _check_task_files(scenario, host, side_by_side=any(step["beside"] for step in prepared["steps"]))
         except ScenarioError as error:
@@ -59,6 +60,17 @@ def check(run: Run, host: StageHost) -> None:
         _check_unused_input(run, scenario, host)
         if errors := [*disk_errors(run), *_objectives_file_errors(run)]:
             raise StageError("\n".join(errors))
+
+
+def _check_reproducer(run: Run) -> None:
+    """Refuse a reproducer that qualify.yml did not start. It may crash the cluster, which must therefore be new."""
+    defect = run.settings["_reproduces"]
+    if defect and not _is_part(run):
+        raise ScenarioError(f"The reproducer of {defect} needs a new cluster: run qualify.yml with -e part={defect}.")
+
+
+def _is_part(run: Run) -> bool:
+    return "_load_scorecard" in run.variables.get(FROM_PARENT, ())
 
 
 def _check_forks(run: Run, scenario: PreparedScenario) -> None:
@@ -93,8 +105,7 @@ def _check_task_files(scenario: Scenario, host: StageHost, *, side_by_side: bool
 def _check_unused_input(run: Run, scenario: Scenario, host: StageHost) -> None:
     """Refuse the -e settings and the entries of the user's files that ask for a test which this run would not do."""
     # The parts of a scorecard share the user's settings, and each uses only some of them.
-    is_part = "_load_scorecard" in run.variables.get(FROM_PARENT, ())
-    typed = set() if is_part else cluster_lookup.extra_var_settings(*run.variables.context)
+    typed = set() if _is_part(run) else cluster_lookup.extra_var_settings(*run.variables.context)
     raw_variables, templar, loader = run.variables.context
     public = public_variables(templar, loader, raw_variables)
     unused_in_scenario = functools.partial(

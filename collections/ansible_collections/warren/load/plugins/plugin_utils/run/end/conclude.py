@@ -112,6 +112,7 @@ def _environment(run: Run, collected: CollectedMeasurements) -> Environment:
         **({"generators": run.generators} if len(run.generators) > 1 else {}),
         "costs": run.costs,
         "clock_factor": settings["clock_factor"],
+        **({"reproduces": settings["_reproduces"]} if settings["_reproduces"] else {}),
     }
     return load(Environment, environment)
 

@@ -50,6 +50,7 @@ class Surroundings:
     is_base: bool = False  # whether this run tests the base of a comparison
     cuts_power: bool = False  # whether a step of the run injects the fault power_loss
     hybrid: bool = False  # whether the sandbox is one hybrid node, as in that part of qualify.yml
+    reproduces: str = ""  # the id of the known defect whose reproducer the scenario is
     plans_load: bool = True  # false for a playbook that only starts, inspects or removes things
     folder: str = "/"  # where the playbook was started
     running: t.Callable[[str], list[RunningNode]] = lambda directory: []

@@ -80,7 +80,8 @@ class ClusterTopology:
         self._forget_replaced_sandbox()
 
         self.scale = self._scale()
-        self.fixed = fixed_defects(public)
+        # A reproducer must try what a run would refuse or avoid if it assumed the defect.
+        self.fixed = list(dict.fromkeys(filter(None, (*fixed_defects(public), surroundings.reproduces))))
         self._can_join = self._managers_can_join()
         self.single_manager = not self._can_join and self._starts_with_tls()
         self.default_managers: int = self.scale["managers"] if self.embedded else len(self.inventory)
