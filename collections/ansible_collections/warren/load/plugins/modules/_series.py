@@ -40,7 +40,7 @@ options:
     description: Percentage by which a measurement must be worse to fail the comparison.
     type: raw
   part:
-    description: The parts of V(qualify) to run, as a list or separated by commas.
+    description: The parts of V(qualify) to run, or the known defects to test, as a list or separated by commas.
     type: raw
   running:
     description: The results of querying the managers' processes.

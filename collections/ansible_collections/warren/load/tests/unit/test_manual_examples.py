@@ -1,26 +1,22 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Worked examples in the manual and in docstrings agree with the code, and the commands for known defects are valid."""
+"""Worked examples in the manual and in docstrings agree with the code."""
 
 from __future__ import annotations
 
 import re
-from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.judge.rows import load_rows
 from ansible_collections.warren.load.plugins.plugin_utils.compare import changes, sizes
 from ansible_collections.warren.load.plugins.plugin_utils.measure.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.measure.processes import cpu_waits, raft_times, waste
-from ansible_collections.warren.load.tests.support.clouds import fake_warren
-from ansible_collections.warren.load.tests.support.documented import DOCS, REPOSITORY, adapted, commands
+from ansible_collections.warren.load.tests.support.documented import DOCS
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 from ansible_collections.warren.load.tests.support.process_measures import find_waste, with_starved_fractions
-from ansible_collections.warren.load.tests.support.runs import make_run
 
 BUSY = cpu_waits.Waits(" ".join(f"{second}:{400 * second}" for second in range(61)))
 
@@ -107,24 +103,3 @@ def test_the_rounds_of_a_large_cluster():
             assert sizes.is_close_call(found) == ("more rounds" in result)
         else:
             assert bool(sizes.likely_losses(found)) == (result == "`not enough runs`")
-
-
-def test_each_known_defect_has_a_command_or_says_that_none_shows_it():
-    parts = page("known-defects.md").split("\n## ")
-    sections = {part.partition("\n")[0].lower().replace(" ", "-"): part for part in parts}
-    for defect in DEFECTS.values():
-        assert re.search(r"\n    sudo |No command shows", sections[defect.section]), defect.id
-
-
-@pytest.mark.parametrize(
-    "command", commands(DOCS / "known-defects.md", "warren_load_binary"), ids=lambda command: command[2]
-)
-def test_the_settings_that_show_a_known_defect_are_valid(command, tmp_path):
-    big = tmp_path / "big.yml"
-    big.write_text(f"- {{replicas: 10, env: {{BIG: {'x' * 250_000}}}}}\n")
-    paths = {"bin/warren": fake_warren(tmp_path / "warren"), "examples": REPOSITORY / "examples", "big.yml": big}
-    given = dict(word.removeprefix("warren_load_").split("=", 1) for word in adapted(command, paths)[4::2])
-    scenario = Path(command[2]).stem
-    if scenario.startswith("load-"):
-        scenario, given["scale"] = scenario.split("-")
-    assert make_run(tmp_path, scenario, **given).settings["errors"] == []

@@ -47,7 +47,8 @@ Cluster and program:
   fixed:
     description: >-
       The ids of the known defects that the tested build no longer has, such as V(placement). Runs then stop assuming that the build has
-      them, and hollow workers stop imitating them. A run that sees one of them fails. It never changes a simulated manager.
+      them, and hollow workers stop imitating them. A run that sees one of them fails, and C(qualify.yml) tests each. It never
+      changes a simulated manager.
     type: list
   worker_kind:
     description: >-

@@ -31,8 +31,8 @@ argument_specs:
         type: raw
       warren_load_fixed:
         description: The ids of the known defects that the tested build no longer has, such as V(placement). Runs then
-          stop assuming that the build has them, and hollow workers stop imitating them. A run that sees one of them fails.
-          It never changes a simulated manager. List, or separated by commas.
+          stop assuming that the build has them, and hollow workers stop imitating them. A run that sees one of them fails,
+          and C(qualify.yml) tests each. It never changes a simulated manager. List, or separated by commas.
         type: raw
       warren_load_worker_kind:
         description: What runs on the hosts in the group C(workers). V(real) needs containerd and runc. V(hollow) runs
