@@ -22,6 +22,15 @@ RESERVED = {
     "playbook": "the input playbook",
     "warren_load_results_dir": "the output results",
 }
+REPRODUCERS = Path(__file__).parents[3] / "collections/ansible_collections/warren/load/roles/load/files/defects"
+
+
+def _has_real_workers(part: str) -> bool:
+    """Whether a part of qualify.yml, which may be the reproducer of a known defect, runs containers."""
+    reproducer = REPRODUCERS / f"{part}.yml"
+    if reproducer.is_file():
+        return "worker_kind: real" in reproducer.read_text(encoding="utf-8")
+    return part in ("worker", "hybrid")
 
 
 class ActionError(Exception):
@@ -63,7 +72,7 @@ class Inputs:
 
     def _qualifies_a_worker(self) -> bool:
         parts = self._values_in_settings("part")
-        has_part = not parts or not {"worker", "hybrid"}.isdisjoint(re.findall(r"[\w-]+", parts[-1]))
+        has_part = not parts or any(map(_has_real_workers, re.findall(r"[\w-]+", parts[-1])))
         return self.name == "qualify" and self.inventory == "sandbox" and has_part
 
     @property

@@ -216,7 +216,7 @@ def runner_without(job, folder, missing, apt="exit 0"):
         (REAL | {"binary": "simulator"}, RUNTIME, []),
         (QUALIFY, {"runc"}, ["runc"]),
         (QUALIFY | {"settings": "part=load,hybrid"}, {"runc"}, ["runc"]),
-        (QUALIFY | {"settings": "part=load,worker-loss"}, RUNTIME, []),
+        (QUALIFY | {"settings": "part=load,worker-loss,records"}, RUNTIME, []),
         (QUALIFY | {"worker-kind": "hollow"}, RUNTIME, []),
         (REAL | {"inventory": "lima"}, RUNTIME, []),
     ],
