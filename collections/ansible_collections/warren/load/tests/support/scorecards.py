@@ -9,16 +9,20 @@
 
 from __future__ import annotations
 
+import copy
+import dataclasses
 import functools
 import json
 import pickle
 import tarfile
 from unittest import mock
 
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.defects import DefectRow
+from ansible_collections.warren.load.plugins.plugin_utils.measure import defects
 from ansible_collections.warren.load.plugins.plugin_utils.qualify import part_results, scorecard
 from ansible_collections.warren.load.plugins.plugin_utils.qualify.parts import Part, Qualification
 from ansible_collections.warren.load.plugins.plugin_utils.results import loader
-from ansible_collections.warren.load.plugins.plugin_utils.series.record import Series
+from ansible_collections.warren.load.plugins.plugin_utils.series.record import PARTS, Series
 
 from .worlds import COLLECTION
 
@@ -54,6 +58,35 @@ class Stored:
             run.side: self.series.folder / run.side / run.run / "results.json" for run in self.series.attempts
         }
         self.runs = {name: json.loads(path.read_bytes()) for name, path in self._paths.items()}
+
+    def add_reproducer(self, defect, state, like="load", **answer):
+        """Add a reproducer to the plan. Its run is a copy of another part's, with the given answer."""
+        attempt = next(run for run in self.series.attempts if run.side == like)
+        self.series.identity[PARTS] = [*self.series.order(), defect]
+        self.series.attempts.append(dataclasses.replace(attempt, side=defect))
+        self.plan.parts.append(Part(defect, "", tests=(defect,)))
+        self._paths[defect] = self.series.folder / defect / attempt.run / "results.json"
+        self._paths[defect].parent.mkdir(parents=True)
+        self.runs[defect] = run = copy.deepcopy(self.runs[like])
+        run["environment"]["reproduces"] = defect
+        run["measurements"]["defects"][defect] = {"state": state, "note": "the evidence", **answer}
+        return run
+
+    def choose(self, *names):
+        """Keep only these parts, as `part` does."""
+        self.series.attempts = [run for run in self.series.attempts if run.side in names]
+        chosen = [part for part in self.plan.parts if part.name in names]
+        self.plan = dataclasses.replace(self.plan, parts=chosen, only=names)
+
+    def list_as_fixed(self, defect):
+        self.plan.fixed.append(defect)
+        for run in self.runs.values():
+            run["run"]["fixed"] = list(self.plan.fixed)
+            rows = {name: DefectRow(**row) for name, row in run["measurements"]["defects"].items()}
+            (judgement,) = defects.judge(rows, [defect])
+            run["judgement"]["objectives"].append(judgement)
+            if judgement["verdict"] == "fail":
+                run["judgement"].update(verdict="fail", green=False)
 
     def objective(self, part, name):
         return next(row for row in self.runs[part]["judgement"]["objectives"] if row["id"] == name)

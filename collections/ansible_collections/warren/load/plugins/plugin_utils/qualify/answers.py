@@ -12,6 +12,8 @@ from ...module_utils.api.known_defects import ABSENT, DEFECTS, MANUAL, NOT_TESTE
 from ...module_utils.text.units import all_of
 from .part_results import PartResult
 from .parts import HYBRID, Qualification
+from .rows import check_of_defect
+from .scores import measurements_by_part
 
 
 @dataclasses.dataclass(frozen=True)
@@ -96,9 +98,14 @@ def _answer(defect: Defect, plan: Qualification, parts: Sequence[PartResult]) ->
 
 def _of_parts(defect: Defect, parts: Sequence[PartResult], *, listed: bool) -> Iterator[Answer]:
     """Yield each part's own answer. The hybrid node feeds only its own row, unless the defect is listed as fixed."""
+    doubt = check_of_defect(defect.id).doubt(measurements_by_part(parts))
     for part in parts:
         row = part.measurements.defects.get(defect.id)
-        if row and (listed or part.name != HYBRID):
+        if row is None or (part.name == HYBRID and not listed):
+            continue
+        if row.state == ABSENT and doubt and part.name != defect.id:
+            yield Answer(defect, NOT_TESTED, doubt, listed, part)
+        else:
             yield Answer(defect, row.state, row.note, listed, part, row.count, row.of, row.example or "")
 
 

@@ -9,7 +9,7 @@ import dataclasses
 from collections.abc import Sequence
 from pathlib import Path
 
-from ...module_utils.api.known_defects import DEFECTS
+from ...module_utils.api.known_defects import DEFECTS, NOT_TESTED
 from ...module_utils.judge.blame import NO_LIMITS
 from ...module_utils.judge.model import Judgement, RunVerdict
 from ...module_utils.judge.rows import ObjectiveError
@@ -94,7 +94,7 @@ def read_part(series: Series, attempt: Attempt) -> PartResult:
             if attempt.side in (*WITH_CONTAINERS, *DEFECTS) and (lack := _host_error(run.document)):
                 unjudged = Problem("not judged", wording.sentence(lack, capital=True))
                 return PartResult(attempt.side, "not judged", False, attempt.seconds, [unjudged], run, folder, lack)
-            if attempt.side in DEFECTS and _only_lacks_evidence(run.document):
+            if attempt.side in DEFECTS and _only_lacks_other_evidence(attempt.side, run.document):
                 return PartResult(attempt.side, "pass", True, attempt.seconds, (), run, folder)
             problems = run_problems(run.document)
             if not (problems or judgement["green"]):
@@ -113,9 +113,11 @@ def read_part(series: Series, attempt: Attempt) -> PartResult:
     return PartResult(attempt.side, "error", False, attempt.seconds, [problem])
 
 
-def _only_lacks_evidence(document: Results) -> bool:
-    """Return whether nothing went wrong in a reproducer. It owes no verdict but its answer, which answers.py reads."""
-    judgement = document["judgement"]
+def _only_lacks_other_evidence(defect: str, document: Results) -> bool:
+    """Return whether a reproducer has answered and missed nothing. It owes no verdict but that answer."""
+    judgement, answer = document["judgement"], document["measurements"].defects.get(defect)
+    if answer is None or answer.state == NOT_TESTED:
+        return False
     seems_to_miss = any(row.get("failing") for row in judgement["objectives"] if row["verdict"] == "inconclusive")
     return judgement["verdict"] in ("inconclusive", "not judged") and not seems_to_miss
 
@@ -154,5 +156,5 @@ def spoiled_parts(parts: Sequence[PartResult]) -> dict[str, str]:
         missed = {row["id"] for row in part.judgements if row["verdict"] == "fail"}
         none_ran = part.measurements.await_.ever_running == 0
         if none_ran and "containers-running" in missed and "process-stability" not in missed:
-            return dict.fromkeys(WITH_FAULT, f"no container ran in the part {part.name}")
+            return dict.fromkeys((*WITH_FAULT, *DEFECTS), f"no container ran in the part {part.name}")
     return {}

@@ -80,7 +80,7 @@ ALONE = (
     RESTART,
     *(name for name, defect in known.DEFECTS.items() if "idle machine" in defect.needs),
 )
-LEFT_OUT = "the chosen parts do not decide it"
+LEFT_OUT = "`part` leaves out the reproducer"
 BEGUN_WITHOUT = "the scorecard was begun without it"
 
 
@@ -112,7 +112,10 @@ class Qualification:
     def without(self, name: str, reason: str) -> Qualification:
         """Return the plan in which the part cannot run, for a reason that came up later."""
         parts = [part for part in self.parts if part.name != name]
-        return dataclasses.replace(self, parts=parts, obstacles={**self.obstacles, name: reason})
+        untestable = {defect: reason for part in self.parts if part.name == name for defect in part.tests}
+        return dataclasses.replace(
+            self, parts=parts, obstacles={**self.obstacles, name: reason}, untestable={**self.untestable, **untestable}
+        )
 
     @property
     def assumed(self) -> list[str]:
@@ -135,11 +138,7 @@ class Qualification:
         return [name for name in self.fixed if not self.deciders(name)]
 
     def why_untested(self, defect: str) -> str:
-        """Return why no part decides a defect. A part that could only repeat a miss is dropped from the plan."""
-        dropped = (
-            self.obstacles[name] for name in (defect, *known.DEFECTS[defect].covered_by) if name in self.obstacles
-        )
-        return self.untestable.get(defect) or (LEFT_OUT if self.only else next(dropped, "no part tests it"))
+        return self.untestable.get(defect, LEFT_OUT)
 
 
 def parse_names(value: object) -> tuple[str, ...]:
@@ -311,7 +310,7 @@ class Planner:
         if scenario is None:
             return defect.why_no_reproducer or "it has no reproducer"
         if cluster["simulated"] and defect.switch != "simulator":
-            return "the simulator cannot show that it is absent"
+            return "only a real Warren can show a repair"
         lacks_workers = scenario.settings.get("worker_kind") == "real" and not self._has_real_workers
         if lacks_workers and (reason := self._why_no_real_worker()):
             return reason
@@ -330,12 +329,10 @@ class Planner:
     def _need(self, name: str, settings: Mapping[str, object]) -> Need | None:
         """Return what keeps a part that applies from running here."""
         if name in known.DEFECTS:
-            return reproducers.machine_need(known.DEFECTS[name], self._derive(settings))
+            cluster = self._derive(settings)
+            return reproducers.machine_need(known.DEFECTS[name], cluster) or _need_of_settings(cluster)
         if name in WITH_CONTAINERS:
-            if need := machine_needs.of_containers():
-                return need
-            errors = self._derive(self._worker_load)["errors"]
-            return Need("other settings", errors[0].rstrip(".")) if errors else None
+            return machine_needs.of_containers() or _need_of_settings(self._derive(self._worker_load))
         if name == OUTAGE and self._cluster["_embedded"]:
             return machine_needs.of_outage()
         return machine_needs.of_power_cut() if name == POWER_CUT else None
@@ -390,6 +387,10 @@ class Planner:
 
 def _scenario_file(name: str) -> str:
     return str(FILES / "qualify" / f"{name}.yml")
+
+
+def _need_of_settings(cluster: Settings) -> Need | None:
+    return Need("other settings", cluster["errors"][0].rstrip(".")) if cluster["errors"] else None
 
 
 def _can_restart(settings: Settings) -> bool:
@@ -472,4 +473,4 @@ def plan_lines(plan: Qualification, pending: Sequence[str], why_in_turn: str = "
     for name in plan.untested_ids:
         by_reason.setdefault(plan.why_untested(name), []).append(name)
     for reason, ids in by_reason.items():
-        yield f"listed as fixed, but not tested, because {reason}: {', '.join(ids)}"
+        yield f"listed as fixed, but not tested: {', '.join(ids)}, because {reason}"

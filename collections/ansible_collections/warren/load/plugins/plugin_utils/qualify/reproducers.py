@@ -40,8 +40,8 @@ def obstacle(defect: Defect, cluster: Settings, manager_hosts: int) -> str:
     if _workers(cluster) < min(2, wanted.get("workers", 1)):
         return "it needs two worker hosts" if wanted.get("workers", 1) > 1 else "it needs a worker host"
     if defect.of_worker and not _has_only_real_workers(cluster):
-        return "hollow workers cannot show that it is absent"
-    return cluster["errors"][0].rstrip(".") if cluster["errors"] and not machine_need(defect, cluster) else ""
+        return "only real workers can show a repair"
+    return ""
 
 
 def is_matched(defect: Defect, cluster: Settings) -> bool:

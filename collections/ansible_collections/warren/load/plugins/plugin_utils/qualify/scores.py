@@ -114,9 +114,8 @@ def _score(check: Guarantee, plan: Qualification, parts: Sequence[PartResult], f
     if defects := [name for name in known.DEFECTS if name in part_by_defect]:
         return Score(check, KNOWN_DEFECT, ", ".join(defects), part_by_defect[defects[0]], defects)
     if reason := check.doubt(measurements_by_part(parts)):
-        # A doubt about a known defect hides no failure, unless the defect is listed as fixed.
-        owed = not check.defects or any(defect.id in plan.fixed for defect in check.defects)
-        return Score(check, NOT_TESTED, reason, proving_part, owed=owed)
+        # answers.py decides whether a doubt about a known defect matters.
+        return Score(check, NOT_TESTED, reason, proving_part, owed=not check.defects)
     return Score(check, PASSED, "", proving_part, judgement=target)
 
 

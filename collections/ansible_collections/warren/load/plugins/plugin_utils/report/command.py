@@ -18,6 +18,7 @@ from ..ansible_glue import command_line, shell
 from ..display.wording import display_path
 from ..explain.findings.evidence import CLEANUP, PROFILE_VIEW, REAL_WORKERS, Finding
 from ..paths import COLLECTION, caller_folder
+from ..plan.scenario_files import defect_of
 from ..results.model import Results, RunCommand, RunInfo
 from ..settings.declarations import PREFIX, SHORT_NAMES, setting_of
 from ..settings.follow_up import RISKY, follow_up, referenced, switched_off, with_only
@@ -60,6 +61,8 @@ def record(inventory: t.Iterable[str], extra_vars: t.Mapping[str, object]) -> Ru
     if series := command_line.parent():  # another run must not write into the folder of the series
         run_settings = {name: value for name, value in run_settings.items() if setting_of(name) != "results_dir"}
         run_settings |= {name: value for name, value in series.variables.items() if setting_of(name) == "results_dir"}
+        if defect := defect_of(str(run_settings.get(f"{PREFIX}scenario_file"))):  # only qualify.yml runs a reproducer
+            typed, run_settings = series, {**command_line.with_home(settings(series.variables)), "part": defect}
     variables = {name: value for name, value in typed.variables.items() if name.startswith(prefixes)}
     recorded: RunCommand = {
         "playbooks": list(typed.playbooks),

@@ -62,5 +62,6 @@ def test_resuming_it_starts_no_part_and_gives_the_same_rows(series, stored, tmp_
         assert key not in stored_summary or summary[key] == stored_summary[key]
     states = {row["id"]: row["state"] for row in summary["rows"]}
     stored_states = {row["id"]: row["state"] for row in stored_summary["rows"]}
-    assert ({"races": "not tested"} | stored_states).items() <= states.items()
+    # The known defects that the row `others` had now have rows of their own.
+    assert ({"races": "not tested"} | stored_states | {"others": "passed"}).items() <= states.items()
     assert set(outcomes(stored)) <= set(outcomes(series))

@@ -78,7 +78,8 @@ def test_every_format_has_the_same_rows(stored):
     ]
     cases = list(ET.parse(folder / "junit.xml").iter("testcase"))
     names = [case.get("name") for case in cases]
-    assert [name.partition(": ")[0] for name in names] == [*(row["id"] for row in rows), "The build is sound"]
+    ids = [row["id"] for row in (*rows, *card.summary["defects"])]
+    assert [name.partition(": ")[0] for name in names] == [*ids, "The build is sound"]
     assert "dead-container: A dead container is replaced" in names
     assert sum(case.find("failure") is not None for case in cases) == len(failed) + 1
     page, markdown = ((folder / name).read_text() for name in ("report.html", "report.md"))
@@ -194,7 +195,7 @@ def test_a_row_without_evidence_is_not_green(green):
 def test_a_listed_defect_that_a_part_should_have_tested_is_not_green(green):
     green.plan = dataclasses.replace(green.plan, fixed=["commands"])
     assert green.outcome() == ("pass", [])
-    assert "tested by no part: commands." in green.card().sentence
+    assert "Listed as fixed, but not tested: commands." in green.card().sentence
     green.plan.parts[0] = Part("load", "", tests=("commands",))
     assert green.outcome() == ("not judged", [])
 
@@ -381,15 +382,16 @@ def test_an_outage_that_is_shorter_than_the_detection_time_proves_nothing(green,
     green.runs["worker-loss"]["measurements"]["loss"]["detection"]["low"] = detection
     assert (green.row("outage").state, green.card().green) == (state, True)
     green.plan = dataclasses.replace(green.plan, fixed=["manager-outage"])
+    green.plan.parts[green.series.position("outage")] = Part("outage", "", tests=("manager-outage",))
     assert green.card().green == (state == "passed")
 
 
-def test_one_part_does_not_call_the_build_sound_or_count_defects_that_it_does_not_show(green):
+def test_one_part_does_not_call_the_build_sound(green):
     green.series.attempts = [run for run in green.series.attempts if run.side == "outage"]
     green.plan = Qualification([Part("outage", "")], OBSTACLES, [], ("outage",))
     card = green.card()
     assert [case.state for case in card.suite.cases if case.name == "The build is sound"] == ["skipped"]
-    assert card.summary["known_defects"] == ["placement", "manager-outage"]
+    assert card.summary["known_defects"] == ["placement", "orphans", "records", "manager-outage"]
     assert {case.seconds for case in card.suite.cases} == {green.series.attempts[0].seconds}
 
 
@@ -401,7 +403,7 @@ def test_only_a_whole_scorecard_without_defects_calls_the_build_sound(
 ):
     green.plan = dataclasses.replace(green.plan, obstacles=obstacles)
     if not has_defects:
-        monkeypatch.setattr(overall_verdict, "shown_defects", lambda _rows, _parts: [])
+        monkeypatch.setattr(overall_verdict, "answers", lambda _plan, _parts: [])
     card = green.card()
     assert (card.green, card.suite.cases[-1].name, card.suite.cases[-1].state) == (True, "The build is sound", state)
 

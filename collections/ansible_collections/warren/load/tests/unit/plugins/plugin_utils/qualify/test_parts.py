@@ -3,60 +3,28 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
-from types import SimpleNamespace
-
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.rollout_rpcs import UPDATE
+from ansible_collections.warren.load.plugins.plugin_utils.plan import scenario_files
 from ansible_collections.warren.load.plugins.plugin_utils.qualify import machine_needs, parts
 from ansible_collections.warren.load.plugins.plugin_utils.results.results_error import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.run import cluster_lookup
-from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster import sandbox_network
+from ansible_collections.warren.load.tests.support.qualifications import begun, names, refusal, setting
 from ansible_collections.warren.load.tests.support.runs import make_run
 
-PROGRAMS = {
-    "tls": b"/warren.v1.WarrenAPI/ListContainers /warren.v1.WarrenAPI/UpdateServiceImage",
-    "tls-without-update": b"/warren.v1.WarrenAPI/ListContainers",
-    "hybrid": b"/warren.v1.WarrenAPI/ListContainers manager-only",
-    "script": b"#!/bin/sh\necho --data-dir --manager-only\n",
-    "tls-script": b"#!/bin/sh\necho init --data-dir\n",
-    "old-script": b"#!/bin/sh\necho --data-dir\n",
-    "plaintext": b"/warren.v1.WarrenAPI/ListTasks",
-}
 NO_RUNC = sandbox_network.NetworkObstacle("runc", "run apt-get install runc", "")
 ALWAYS = ["load", "services", "worker", "worker-loss", "outage", "power-cut"]
 
 
-@pytest.fixture
-def plan(tmp_path, monkeypatch):
-    monkeypatch.setattr(power_loss, "machine_obstacle", lambda: None)
-    monkeypatch.setattr(machine_needs, "of_outage", lambda: None)
-    monkeypatch.setattr(sandbox_network, "machine_obstacle", lambda: None)
-
-    def plan(program="tls", only=(), resumed=None, facts=None, **settings):
-        if program:
-            settings["binary"] = str(tmp_path / program)
-            (tmp_path / program).write_bytes(PROGRAMS[program])
-            (tmp_path / program).chmod(0o755)
-        variables, templar, loader = make_run(tmp_path, "load", facts, **settings).variables.context
-        own = ("load_cluster", "load_scenario", "warren_load_scenario_file")
-        return parts.Planner({name: variables[name] for name in variables if name not in own}, templar, loader).plan(
-            only, resumed
-        )
-
-    return plan
+@pytest.fixture(autouse=True)
+def _no_reproducers(tmp_path, monkeypatch):
+    """test_reproducers.py plans those."""
+    monkeypatch.setattr(scenario_files, "REPRODUCERS", tmp_path / "none")
 
 
-def setting(plan, name):
-    return {part.name: part.variables.get(f"warren_load_{name}") for part in plan.parts}
-
-
-def names(plan):
-    return [part.name for part in plan.parts]
-
-
-def test_only_two_ids_add_parts(plan):
+def test_only_two_ids_add_parts_that_are_no_reproducers(plan):
     assert names(plan(fixed="placement,records,failover,manager-outage")) == ALWAYS
     assert names(plan(fixed="manager-join,manager-restart")) == [name for name in parts.NAMES if name != parts.HYBRID]
 
@@ -92,30 +60,28 @@ def test_a_listed_placement_gets_ten_hollow_workers(plan, settings, workers):
     assert setting(plan(fixed="placement", **settings), "workers")["load"] == workers
 
 
-def test_hollow_workers_follow_the_leader_and_so_do_not_test_that(plan):
-    fixed = "manager-join,failover,orphans,records,commands"
+def test_hollow_workers_follow_the_leader(plan):
+    fixed = "manager-join"
     hollow, real = plan(fixed=fixed), plan(fixed=fixed, worker_kind="real")
     assert (setting(hollow, "repairs")["leader-loss"], setting(real, "repairs")["leader-loss"]) == ("failover", None)
-    assert (set(hollow.untested_ids), real.untested_ids) == ({"failover", "orphans", "commands"}, ["commands"])
 
 
 @pytest.mark.parametrize(("program", "leader_loss"), [("plaintext", True), ("tls-without-update", False)])
 def test_an_api_without_updates_runs_the_rest(plan, program, leader_loss):
-    found = plan(program, fixed="rolling-update")
+    found = plan(program)
     assert found.obstacles[UPDATE] == "the API has no UpdateServiceImage"
     assert setting(found, "scenario_file")["services"].endswith("services-without-update.yml")
-    assert ("leader-loss" in names(found), found.untested_ids) == (leader_loss, ["rolling-update"])
+    assert ("leader-loss" in names(found)) == leader_loss
 
 
 def test_the_simulator_without_root(plan, monkeypatch):
     monkeypatch.setattr(machine_needs, "of_outage", lambda: machine_needs.ROOT)
-    found = plan("", fixed="manager-restart")
+    found = plan("")
     assert names(found) == ["load", "services", "worker-loss", "leader-loss"]
-    assert list(parts.plan_lines(found, names(found)))[-4:] == [
+    assert list(parts.plan_lines(found, names(found)))[-3:] == [
         "not tested: outage, because it needs root",
         "not tested: restart, because the simulator stores nothing",
         "not tested: power-cut, because the simulator stores nothing",
-        "listed as fixed, but tested by no part: manager-restart",
     ]
 
 
@@ -164,10 +130,15 @@ def test_a_list_of_parts(plan, value):
     assert (names(found), found.only) == (["load", "outage"], ("load", "outage"))
 
 
-@pytest.mark.parametrize("value", ["outages", "load,", [], ["load", ["outage"]], {"load": 1}, True])
+@pytest.mark.parametrize("value", ["nothing", "load,", [], ["load", ["outage"]], {"load": 1}, True])
 def test_anything_else_is_no_list_of_parts(value):
     with pytest.raises(ResultsError, match="give one or more of load, services"):
         parts.parse_names(value)
+
+
+def test_a_misspelled_name_is_corrected():
+    with pytest.raises(ResultsError, match=r"did you mean outage,lost-updates\?"):
+        parts.parse_names("outage,lost-update")
 
 
 def test_a_list_of_all_parts_leaves_none_out(plan):
@@ -204,12 +175,6 @@ def test_only_the_part_worker_has_a_real_worker_and_it_runs_our_image(plan):
     assert {name: kind for name, kind in setting(found, "worker_kind").items() if kind} == {"worker": "real"}
     assert (setting(found, "image")["worker"], setting(found, "services")["worker"]) == ("", 3)
     assert "worker" in parts.can_overlap(names(found))
-
-
-def refusal(plan, *arguments, **options):
-    with pytest.raises(ResultsError) as caught:
-        plan(*arguments, **options)
-    return str(caught.value)
 
 
 def test_a_machine_without_runc_is_refused_with_the_command_for_the_rest(plan, monkeypatch):
@@ -274,11 +239,6 @@ def test_the_public_settings_of_a_part_give_its_kind_of_node(plan, tmp_path, nam
     variables, templar, loader = make_run(tmp_path, "load", binary=str(tmp_path / "hybrid")).variables.context
     settings = cluster_lookup.derive(variables, templar, loader, public)
     assert (settings["_hybrid"], settings["errors"]) == (name == "hybrid", [])
-
-
-def begun(order, pending, identity):
-    folder = SimpleNamespace(name="qualify-1")
-    return SimpleNamespace(order=lambda: order, pending=lambda: pending, identity=identity, folder=folder)
 
 
 def test_a_finished_scorecard_of_an_earlier_release_opens_without_the_parts_that_it_lacks(plan):
