@@ -81,11 +81,12 @@ def _provoked(document: Results, defect: str) -> Provoked:
     def follows(effect: cause_evidence.Miss) -> bool:
         return any(table.is_effect_of(cause, effect) for cause in direct if cause["verdict"] == "fail")
 
+    misses = [row for row in missed if row in direct or follows(table.miss(row))]
+    ids = {row["id"] for row in misses}
+    skipped = {phase["name"] for phase in document["run"]["phases"] if phase.get("spoiled_by") in ids}
     phases = {name: causes.failed_phase(name) for name in _failed_phases(document)}
-    return Provoked(
-        [row for row in missed if row in direct or follows(table.miss(row))],
-        {name for name, phase in phases.items() if table.explains(f"defect {defect}", phase) or follows(phase)},
-    )
+    failed = {name for name, phase in phases.items() if table.explains(f"defect {defect}", phase) or follows(phase)}
+    return Provoked(misses, skipped | failed)
 
 
 def _may_be_excused(row: Judgement) -> bool:

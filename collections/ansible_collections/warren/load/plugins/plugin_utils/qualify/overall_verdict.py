@@ -111,9 +111,10 @@ def _reason(
         yield f"Listed as fixed, but seen: {', '.join(relapses)}."
     if not (failed or relapses):
         yield from _why_nothing_failed(verdict, names, rows, problems)
-    for answer in found:
-        if answer.defect.id in plan.only and not answer.is_relapse:
-            yield f"The defect {answer.defect.id} {'is' if answer.state == ABSENT else 'was'} {answer.state}."
+    asked = [answer for answer in found if answer.defect.id in plan.only and not answer.is_relapse]
+    for state in dict.fromkeys(answer.state for answer in asked):
+        ids = [answer.defect.id for answer in asked if answer.state == state]
+        yield f"The defects {all_of(ids)} were {state}." if ids[1:] else f"The defect {ids[0]} was {state}."
     if plan.only and not plan.only_reproduces:
         yield f"Only the {named(plan.only)} ran."
     cuts = [row.part.run for row in rows if row.check.id == POWER_CUT and row.state == PASSED and row.part]

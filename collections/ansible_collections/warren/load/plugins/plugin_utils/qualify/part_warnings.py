@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Pick the warnings about Warren from the parts of qualify.yml.
 
-A warning is shown unless it is about the test itself, or a known defect explains it. So a new kind is never lost.
+A warning is shown unless it is about the test itself, or a known defect or a reproducer explains it. So a new kind is
+never lost.
 """
 
 from __future__ import annotations
@@ -45,10 +46,18 @@ def of_parts(parts: Sequence[PartResult], problems: Sequence[Problem]) -> Iterat
     for part, document in runs:
         covered_ids = {finding.id for problem in part.problems for finding in problem.findings}
         warnings = run_warnings(document, functools.partial(_should_show, document, assumed))
-        warnings = [warning for warning in warnings if warning.id not in covered_ids]
+        warnings = [
+            warning for warning in warnings if warning.id not in covered_ids and not _is_provoked(part, warning)
+        ]
         new_warnings = [warning for warning in warnings if _kind(warning) not in shown_kinds]
         yield from ((part, warning) for warning in new_warnings if not is_quoted(warning, problems))
         shown_kinds.update(map(_kind, warnings))
+
+
+def _is_provoked(part: PartResult, warning: Finding) -> bool:
+    """Return whether a warning is due to a reproducer's unusual load, or to the defect that it saw."""
+    answer = part.measurements.defects.get(part.name)
+    return answer is not None and (answer.state == known.SEEN or warning.id != "log-error")
 
 
 def _kind(warning: Finding) -> tuple[str, ...]:

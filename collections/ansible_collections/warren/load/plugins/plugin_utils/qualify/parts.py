@@ -67,7 +67,6 @@ WORKER_LOAD: dict[str, object] = {
 }
 NOT_FOR_THE_WORKER = ("services_file", "image", "image_archive", "image_pull", "repairs", "clock_factor")
 SANDBOX_WORKERS = 2
-SPREAD_WORKERS = 10  # with fewer, a scheduler that uses only some of them can look even
 GLOBAL_WORKERS = 100  # a global service that gains one node per scheduler cycle misses its deadline on so many
 QUORUM_MANAGERS = 3
 SET_UP_SECONDS = (15.0, 50.0)  # to start a cluster, write the reports and remove it
@@ -192,11 +191,12 @@ class Planner:
         fixed = self._cluster["fixed"]
         asked = [defect for name, defect in known.DEFECTS.items() if name in (*fixed, *only)]
         untestable = {defect.id: reason for defect in asked if (reason := self._why_untestable(defect))}
+        testable = [defect for defect in asked if defect.id not in untestable]
         reasons = obstacles | untestable
         if name := next((name for name in only if name in reasons), None):
             raise ResultsError(f"part names {name}, which cannot run, because {reasons[name]}: choose other parts.")
+
         settings = {name: overrides for name, overrides in self._settings(obstacles).items() if name not in obstacles}
-        testable = [defect for defect in asked if defect.id not in untestable]
         covered = {
             name: [defect.id for defect in testable if self._covers(name, overrides, defect)]
             for name, overrides in settings.items()
@@ -206,6 +206,7 @@ class Planner:
             untestable |= {name: BEGUN_WITHOUT for name in added if name not in resumed.order()}
         whole = [*settings, *(name for name in added if name not in untestable)]
         settings |= {defect.id: self._reproducer_settings(defect) for defect in testable}
+
         chosen = list(only or whole)
         if resumed and chosen != (begun := resumed.order()) and set(begun) <= {*settings, *known.DEFECTS}:
             message = f"{resumed.folder.name} was begun with the {named(begun)}. To resume it"
@@ -228,18 +229,15 @@ class Planner:
         """Return the settings that each part overrides."""
         cluster = self._cluster
         one_manager, replicated = self._small_load | {"managers": 1}, self._small_load | {"managers": self._managers}
-        load: dict[str, object] = {"scenario_file": LOAD}
         has_fleet = cluster["hollow_workers"] and not self._has_real_workers
-        if known.PLACEMENT.id in cluster["fixed"] and has_fleet:
-            load["workers"] = max(SPREAD_WORKERS, cluster["hollow_workers"])
         services = one_manager if cluster["simulated"] else replicated  # simulated managers that can update cannot join
         if has_fleet:
             services = services | {"workers": GLOBAL_WORKERS}
         if UPDATE in obstacles:
             services = services | {"scenario_file": _scenario_file("services-without-update")}
         cuts = {"scenario_file": _scenario_file("power-cut-twice")} if _can_restart(cluster) else {}
-        settings = {
-            LOAD: load,
+        settings: dict[str, dict[str, object]] = {
+            LOAD: {"scenario_file": LOAD},
             SERVICES: services,
             **({} if self._has_real_workers else {WORKER: self._worker_load}),
             HYBRID: self._worker_load | {"workers": 0},

@@ -45,13 +45,14 @@ def obstacle(defect: Defect, cluster: Settings, manager_hosts: int) -> str:
 
 
 def is_matched(defect: Defect, cluster: Settings) -> bool:
-    """Return whether the cluster of another part has the workers and managers that the defect's reproducer needs."""
+    """Return whether the cluster of another part has the nodes and containers that the defect's reproducer needs."""
     wanted = scenario_of(defect).settings
     needs_real_workers = defect.of_worker or wanted.get("worker_kind") == "real"
     return (
         (_has_only_real_workers(cluster) or not needs_real_workers)
         and _workers(cluster) >= wanted.get("workers", 1)
         and len(cluster["manager_hosts"]) >= wanted.get("managers", 1)
+        and cluster["services"] * cluster["replicas"] >= wanted.get("services", 1) * wanted.get("replicas", 1)
     )
 
 

@@ -68,7 +68,7 @@ def test_absent_offers_the_setting_with_what_is_listed_already(alone):
     card = stored.card()
     assert (card.green, card.headline, junit_state(card)) == (True, "✓ PASS", "passed")
     assert f"returns, add: -e warren_load_fixed=commands,{DEFECT} " in text(card)
-    assert card.sentence == f"The defect {DEFECT} is absent. Listed as fixed, but not tested: commands."
+    assert card.sentence == f"The defect {DEFECT} was absent. Listed as fixed, but not tested: commands."
 
 
 def test_seen_is_red_if_the_defect_is_listed(alone):
@@ -130,6 +130,23 @@ def test_a_phase_may_fail_because_of_the_defect(alone, monkeypatch, explained, v
     next(phase for phase in run["run"]["phases"] if phase["name"] == "latency").update(status="failed", error="no")
     run["judgement"].update(verdict="error", green=False)
     assert stored.outcome()[0] == verdict
+
+
+def test_a_step_may_be_skipped_because_of_the_defect(alone, monkeypatch):
+    explains(monkeypatch, "crash")
+    stored = alone("seen")
+    latency = next(phase for phase in stored.runs[DEFECT]["run"]["phases"] if phase["name"] == "latency")
+    latency.update(status="skipped", skipped_for="await", spoiled_by="process-stability")
+    stored.miss(DEFECT, "process-stability")
+    assert stored.outcome() == ("pass", [])
+
+
+@pytest.mark.parametrize(("state", "shown"), [("seen", []), ("absent", ["log-error"])])
+def test_what_a_reproducer_provokes_is_no_warning(alone, state, shown):
+    stored = alone(state)
+    warning = {"severity": "warning", "sentence": "It happened.", "because": ""}
+    stored.runs[DEFECT]["findings"] = [warning | {"id": name} for name in ("rpc-slow-GetNode", "log-error")]
+    assert [found.id for found in stored.card().warnings] == shown
 
 
 def test_weaker_evidence_does_not_stand_in_for_the_reproducer(green):

@@ -53,13 +53,6 @@ def test_settings_of_faults_do_not_reach_the_parts(plan):
     assert set(setting(plan(fault_seconds=1), "fault_seconds").values()) == {""}
 
 
-@pytest.mark.parametrize(
-    ("settings", "workers"), [({}, 10), ({"scale": "massive"}, 100), ({"worker_kind": "real"}, None)]
-)
-def test_a_listed_placement_gets_ten_hollow_workers(plan, settings, workers):
-    assert setting(plan(fixed="placement", **settings), "workers")["load"] == workers
-
-
 def test_hollow_workers_follow_the_leader(plan):
     fixed = "manager-join"
     hollow, real = plan(fixed=fixed), plan(fixed=fixed, worker_kind="real")

@@ -108,9 +108,10 @@ def test_a_scorecard_adds_only_the_reproducers_of_listed_defects_that_no_part_co
         ("worker_kind: real, workers: 1", {"covered_by": ("services", "worker"), "of_worker": True}, "worker"),
         ("worker_kind: real, workers: 1", {"covered_by": ("services",), "of_worker": True}, "orphans"),
         ("workers: 5", {"covered_by": ("load",)}, "orphans"),
+        ("services: 51, replicas: 3", {"covered_by": ("load",)}, "orphans"),
         ("", {"covered_by": ("restart",)}, "orphans"),
     ],
-    ids=["real workers", "hollow workers", "fewer workers", "a part that does not run"],
+    ids=["real workers", "hollow workers", "fewer workers", "fewer containers", "a part that does not run"],
 )
 def test_a_part_covers_a_defect_only_with_the_cluster_of_its_reproducer(plan, declare, settings, fields, decider):
     declare("orphans", settings, **fields)
