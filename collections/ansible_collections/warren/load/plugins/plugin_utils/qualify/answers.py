@@ -68,10 +68,7 @@ def offers(plan: Qualification, found: Sequence[Answer]) -> Iterator[tuple[str, 
     if seen:
         yield f"Known defects are explained in {asked[0].reference if len(asked) == 1 else MANUAL}.", ""
     if ids := [defect.id for defect in asked]:
-        yield (
-            f"Once you have repaired {all_of(ids)}, list {'them' if ids[1:] else 'it'} to make `seen` fail",
-            option(ids),
-        )
+        yield f"Once you have repaired {all_of(ids)}, make a relapse fail with", option(ids)
     if ids := [answer.defect.id for answer in found if answer.state == ABSENT and not answer.listed]:
         yield f"Absent: {', '.join(ids)}. To fail a run in which {'one' if ids[1:] else 'it'} returns, add", option(ids)
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import os
 import typing as t
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path, PurePath
 
 from ...module_utils.api.known_defects import ABSENT, DEFECTS, SEEN
@@ -88,8 +88,8 @@ def report(series: Series, plan: Qualification) -> Scorecard:
         logs=[path for part in parts if not part.green for path in _log_paths(part, series.folder)],
         warnings=warnings,
         sections=[
-            *_sections(rows, _answer_section(answers, next_steps), parts, caveats, texts),
-            *_defect_sections(plan, parts),
+            *_sections(rows, _answer_sections(answers, next_steps), parts, caveats, texts),
+            *_defect_sections(plan, parts, found),
         ],
         suite=current_suite(cases, green=green, verdict=verdict),
         rows=rows,
@@ -174,7 +174,7 @@ def _evidence_text(answer: Answer) -> str:
     return f"{answer.note}; for example, {answer.example}" if answer.example else answer.note
 
 
-def _answer_section(answers: Sequence[Answer], next_steps: Sequence[tuple[str, str]]) -> Section:
+def _answer_sections(answers: Sequence[Answer], next_steps: Sequence[tuple[str, str]]) -> Iterator[Section]:
     rows = [
         (
             Note(answer.defect.id, link=(answer.part and answer.part.folder) or ""),
@@ -184,17 +184,19 @@ def _answer_section(answers: Sequence[Answer], next_steps: Sequence[tuple[str, s
         )
         for answer in answers
     ]
-    return Section(
-        "answers",
-        "Known defects",
-        tables=[Table(("", "Result", "Listed as fixed", "Evidence"), rows, labeled=True)] if rows else [],
-        items=[Note(f"{text} `{option}`." if option else text) for text, option in next_steps],
-    )
+    tables = [Table(("", "Result", "Listed as fixed", "Evidence"), rows, labeled=True)] if rows else []
+    remarks = " ".join(text for text, option in next_steps if not option)
+    if tables or remarks:
+        yield Section("answers", "Known defects", tables=tables, footnote=remarks)
+    for number, (text, option) in enumerate(next_steps):
+        if option:
+            yield Section(f"offer-{number}", text, notes=[Note(f"  {option}")])
 
 
-def _defect_sections(plan: Qualification, parts: Sequence[PartResult]) -> Iterator[Section]:
+def _defect_sections(plan: Qualification, parts: Sequence[PartResult], found: Sequence[Answer]) -> Iterator[Section]:
     """Yield a section that explains the known defects that the page can name."""
-    ids = {*plan.fixed, *plan.assumed, *(name for part in parts if part.run for name in part.run.defects)}
+    ids = {*plan.assumed, *(answer.defect.id for answer in found)}
+    ids.update(name for part in parts if part.run for name in part.run.defects)
     ids.update(
         name for part in parts for problem in part.problems for finding in problem.findings for name in finding.defects
     )
@@ -209,7 +211,7 @@ def _defect_sections(plan: Qualification, parts: Sequence[PartResult]) -> Iterat
 
 def _sections(
     rows: Sequence[Score],
-    defects: Section,
+    defects: Iterable[Section],
     parts: Sequence[PartResult],
     caveats: Sequence[str],
     warnings: Sequence[str],
@@ -242,7 +244,7 @@ def _sections(
     return [
         *([Section("caveats", "", paragraphs=list(map(Note, caveats)))] if caveats else []),
         *(Section(*names, tables=[table]) for names, table in tables.items() if table.rows),
-        *([defects] if defects.tables or defects.items else []),
+        *defects,
         *([Section("warnings", "Warnings", items=list(map(Note, warnings)))] if warnings else []),
         Section(
             "parts",

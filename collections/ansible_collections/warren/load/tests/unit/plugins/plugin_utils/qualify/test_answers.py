@@ -58,7 +58,7 @@ def test_seen_is_green_and_says_how_to_list_the_defect(alone):
     card = alone("seen", example="manager-1 exited").card()
     assert (card.green, card.headline, junit_state(card)) == (True, "✓ PASS, with 1 known defect", "skipped")
     assert f"~ {DEFECT} seen: the evidence; for example, manager-1 exited Also seen: placement," in text(card)
-    assert f"list it to make `seen` fail: -e warren_load_fixed={DEFECT} " in text(card)
+    assert f"make a relapse fail with: -e warren_load_fixed={DEFECT} " in text(card)
     assert card.sentence == f"The defect {DEFECT} was seen."
 
 
