@@ -15,6 +15,7 @@ action_groups:
     - _delete
     - _replacements
     - _unstartable
+    - _worker_trial
     - audit_writes
     - await_containers
     - capacity
@@ -35,6 +36,7 @@ plugin_routing:
     _delete: {action_plugin: warren.load._phase}
     _replacements: {action_plugin: warren.load._phase}
     _unstartable: {action_plugin: warren.load._phase}
+    _worker_trial: {action_plugin: warren.load._phase}
     audit_writes: {action_plugin: warren.load._phase}
     await_containers: {action_plugin: warren.load._phase}
     capacity: {action_plugin: warren.load._phase}
@@ -50,6 +52,7 @@ plugin_routing:
     # end
     # Modules that need no action of their own
     _admit: {action_plugin: warren.load._framed}
+    _container_specs: {action_plugin: warren.load._framed}
     _edits: {action_plugin: warren.load._framed}
     _firewall: {action_plugin: warren.load._framed}
     _join_token: {action_plugin: warren.load._framed}

@@ -8,6 +8,8 @@ from __future__ import annotations
 
 import hashlib
 
+# The first process of a container gets only the signals that it handles. Like the image `pause`, exit on SIGTERM.
+SLEEP = "trap 'exit 0' TERM INT; sleep 2147483647 & wait"
 CREATION, START = "creation", "start"
 # The images of the sandbox's registry that can be pulled but cannot run, by the point at which a container fails.
 UNSTARTABLE = {

@@ -80,9 +80,16 @@ def assuming(*defects: Defect) -> str:
 PLACEMENT = Defect("placement", "new replicas land on too few workers", "placement", "simulator")
 HEARTBEATS = Defect("heartbeats", "a heartbeat makes one Raft commit per container", "heartbeats")
 CONTAINER_SCANS = Defect("container-scans", "a lookup decodes all container records", "container-scans")
-IMAGE_PULLS = Defect("image-pulls", "a worker pulls the image once per container", "image-pulls", of_worker=True)
+IMAGE_PULLS = Defect(
+    "image-pulls", "a worker pulls the image once per container", "image-pulls", of_worker=True, needs=("sandbox",)
+)
 ORPHANS = Defect(
-    "orphans", "a deleted service's containers keep running", "deleted-services", "simulator", of_worker=True
+    "orphans",
+    "a deleted service's containers keep running",
+    "deleted-services",
+    "simulator",
+    of_worker=True,
+    needs=("sandbox",),
 )
 RECORDS = Defect("records", "a deleted service's container records stay", "deleted-services", "simulator")
 REVIVED_RECORDS = Defect("revived-records", "a deleted container record comes back", "revived-records", rare=True)
@@ -96,15 +103,25 @@ STOP_REPORTS = Defect(
     "hollow",
     rare=True,
     of_worker=True,
+    needs=("sandbox",),
 )
 REPLY_SIZE = Defect(
-    "reply-size", "a worker rejects a list of containers above 4 MiB", "large-replies", "hollow", of_worker=True
+    "reply-size",
+    "a worker rejects a list of containers above 4 MiB",
+    "large-replies",
+    "hollow",
+    of_worker=True,
+    needs=("sandbox",),
 )
 RECONNECT = Defect(
     "reconnect", "a worker waits ever longer before it reconnects", "slow-reconnects", "hollow", of_worker=True
 )
 FORGOTTEN_CONTAINERS = Defect(
-    "forgotten-containers", "a worker leaves containers behind in containerd", "forgotten-containers", of_worker=True
+    "forgotten-containers",
+    "a worker leaves containers behind in containerd",
+    "forgotten-containers",
+    of_worker=True,
+    needs=("sandbox",),
 )
 EARLY_STOPS = Defect(
     "early-stops",
@@ -112,10 +129,15 @@ EARLY_STOPS = Defect(
     "stops-during-a-start",
     rare=True,
     of_worker=True,
+    needs=("sandbox",),
 )
 ROLLING_UPDATE = Defect("rolling-update", "an update does not wait for replacements", "rolling-updates", "simulator")
-COMMANDS = Defect("commands", "containers get neither command nor environment", "ignored-commands", of_worker=True)
-DATA_FOLDER = Defect("data-folder", "no container starts with a relative data folder", "relative-data-folder")
+COMMANDS = Defect(
+    "commands", "containers get neither command nor environment", "ignored-commands", of_worker=True, needs=("sandbox",)
+)
+DATA_FOLDER = Defect(
+    "data-folder", "no container starts with a relative data folder", "relative-data-folder", needs=("sandbox",)
+)
 START_PANIC = Defect("start-panic", "the first manager sometimes panics at start-up", "crashes-at-start-up", rare=True)
 REGISTER_CRASH = Defect(
     "register-crash",

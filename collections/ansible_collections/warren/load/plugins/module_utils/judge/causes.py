@@ -34,6 +34,7 @@ PHASE_FAMILIES = {
     "delete": "cleanup",
     "kill_containers": "containers",
     "unstartable": "containers",
+    "worker_trial": "containers",
     "probe": "failover",
     "recovery": "workers",
     "cleanup": "cleanup",

@@ -33,6 +33,7 @@ class ServiceRow(Record):
     """A ServiceLog as the cleanup returns it. A Unix time is None if it is unknown, or has not come."""
 
     id: str = ABSENT
+    name: str = ABSENT
     sent: Moment = ABSENT  # when the create was sent
     replicas: Whole = ABSENT
     deleted: Moment = ABSENT
@@ -85,6 +86,7 @@ def service_histories(events: Iterable[ev.Event]) -> list[ServiceRow]:
 def _row(log: ServiceLog) -> ServiceRow:
     return ServiceRow(
         id=log.id,
+        name=log.create.service if log.create else ABSENT,
         sent=log.create.t if log.create else None,
         replicas=log.create.replicas if log.create else None,
         deleted=_if_come(log.deleted),

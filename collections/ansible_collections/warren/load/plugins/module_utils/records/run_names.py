@@ -17,7 +17,7 @@ _SERVICE = re.compile(rf"{PREFIX}({_RUN_ID})-(?:[0-9]{{4,}}-)?([0-9]{{4,}})")
 _CLAIM = re.compile(rf"{PREFIX}({_RUN_ID})-claim")
 _PROBE = re.compile(rf"{PREFIX}({_RUN_ID})-probe-[0-9]{{4,}}")
 _FAILING = re.compile(rf"{PREFIX}({_RUN_ID})-failing-[0-9]{{4,}}")
-_UNSTARTABLE = re.compile(rf"{PREFIX}({_RUN_ID})-unstartable-[0-9]{{4,}}")
+_TRIAL = re.compile(rf"{PREFIX}({_RUN_ID})-(?:unstartable|trial)-[0-9]{{4,}}")
 _CANARY = re.compile(rf"{PREFIX}({_RUN_ID})-canary-[0-9a-f]{{12}}")
 _NODE = re.compile(rf"x{PREFIX}({_RUN_ID})-[0-9]+")
 
@@ -92,9 +92,14 @@ def unstartable_name(run_id: str, index: int) -> str:
     return f"{PREFIX}{run_id}-unstartable-{index:04d}"
 
 
-def run_id_of_unstartable(name: str) -> str | None:
-    """Return the run id from a name built by unstartable_name(), or None for any other service name."""
-    match = _UNSTARTABLE.fullmatch(name)
+def trial_name(run_id: str, index: int) -> str:
+    """Return the name of a service that provokes a defect, such as ``wl-20261123-120102-4f1a-trial-0001``."""
+    return f"{PREFIX}{run_id}-trial-{index:04d}"
+
+
+def run_id_of_trial(name: str) -> str | None:
+    """Return the run id from a name built by unstartable_name() or trial_name(), or None for any other name."""
+    match = _TRIAL.fullmatch(name)
     return match.group(1) if match else None
 
 
@@ -133,7 +138,7 @@ def owning_run(name: str) -> str | None:
         or run_id_of_probe(name)
         or run_id_of_failing(name)
         or run_id_of_canary(name)
-        or run_id_of_unstartable(name)
+        or run_id_of_trial(name)
     )
 
 

@@ -15,9 +15,6 @@ import json
 import tarfile
 from collections.abc import Mapping
 
-# The first process of a container gets only the signals that it handles. Like the image `pause`, exit on SIGTERM.
-SLEEP = "trap 'exit 0' TERM INT; sleep 2147483647 & wait"
-
 
 def pack(layer: bytes, architecture: str, settings_by_tag: Mapping[str, Mapping[str, object]]) -> bytes:
     """Return an archive of images that share one layer. An image's settings have keys such as ``Entrypoint``."""

@@ -9,7 +9,7 @@ import re
 import shutil
 from pathlib import Path
 
-from ...module_utils.api.images import CREATION, START, UNSTARTABLE
+from ...module_utils.api.images import CREATION, SLEEP, START, UNSTARTABLE
 from ...module_utils.files import write_whole
 from ...module_utils.node.inspection import programs
 from ...module_utils.node.system import commands
@@ -31,7 +31,7 @@ def write(path: Path) -> None:
     layer = image_archive.tar(files | {"etc/passwd": b"root:x:0:0::/:/bin/sh\n"})
     environment = ["PATH=/bin", f"LD_LIBRARY_PATH={':'.join(folders)}"]
     settings_by_name: dict[str, dict[str, object]] = {
-        "sleep:latest": {"Entrypoint": ["/bin/sh", "-c", image_archive.SLEEP]},
+        "sleep:latest": {"Entrypoint": ["/bin/sh", "-c", SLEEP]},
         # Its command is missing too, so that it cannot run on a worker that ignores the user.
         UNSTARTABLE[CREATION].partition("/")[2]: {"Entrypoint": [MISSING_COMMAND], "User": UNKNOWN_USER},
         UNSTARTABLE[START].partition("/")[2]: {"Entrypoint": [MISSING_COMMAND]},

@@ -28,6 +28,7 @@ from .settle import Settle
 from .step import StepOptions, StepOutline
 from .throughput import Throughput
 from .unstartable import Unstartable
+from .worker_trial import WorkerTrial
 
 
 class UserTasks(Phase[NoResult]):
@@ -61,6 +62,7 @@ PHASES: dict[str, Phase] = {
         Delete(),
         KillContainers(),
         Unstartable(),
+        WorkerTrial(),
         Hold(),
         Settle(),
         FootprintPhase(),

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from ...module_utils.records.events import Event
 from ...module_utils.records.measurements import tree
+from ...module_utils.records.measurements.checks import Commands
 from ...module_utils.records.measurements.profiles import ProfileReport
 from ...module_utils.records.measurements.resources import Cost, HollowStats, Resources
 from ...module_utils.records.measurements.start import StartCrashRow
@@ -34,6 +35,7 @@ class Observations:
     containers: RunContainers = dataclasses.field(default_factory=RunContainers)
     retired: Mapping[str, Retirement] = dataclasses.field(default_factory=dict, kw_only=True)  # by container id
     reported: Reported = dataclasses.field(default_factory=Reported, kw_only=True)
+    commands: Commands = dataclasses.field(default_factory=Commands, kw_only=True)
     hosts: Sequence[Mapping[str, object]] = ()  # each with its name and clock_offset
     generator: str = ""
     workers: Sequence[str] = ()  # the hosts that run containers

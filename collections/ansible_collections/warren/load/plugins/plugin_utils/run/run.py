@@ -25,6 +25,7 @@ from ..measure.tested_hosts import tested_hosts
 from ..paths import COLLECTION
 from ..phases import TASKS, phase_of
 from ..phases.step import RunOptions, Step
+from ..phases.worker_trial import WorkerTrial
 from ..plan import selection
 from ..plan.schedule import Schedule
 from ..plan.selection import PreparedScenario
@@ -383,9 +384,11 @@ class Run:
     def discards_cluster(self) -> bool:
         """Whether the run wipes the cluster when it ends, so that container records need no purge.
 
-        Real workers still need the purge, because it is what makes them stop their containers.
+        Real workers still need the purge, because it is what makes them stop their containers. Those of a
+        worker's trial are not measured by then, and end with the sandbox.
         """
-        return self.owns_cluster and not self.real_workers
+        is_trial = any(step["phase"] == WorkerTrial.name for step in self.scenario["steps"])
+        return self.owns_cluster and (is_trial or not self.real_workers)
 
     @property
     def owns_cluster(self) -> bool:

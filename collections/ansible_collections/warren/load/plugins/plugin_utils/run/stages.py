@@ -15,7 +15,7 @@ from ..results.redaction import collect_secrets
 from . import abort
 from .begin import check, prepare, survey
 from .end import cleanup, conclude, log_keeping
-from .load import capture_requests, faults, generators, kills, steps, unstartable, watch
+from .load import capture_requests, faults, generators, kills, own_commands, steps, unstartable, watch
 from .nodes import container_trial, firewalls, manager_namespaces, node_starts, sandbox_hosts, start_blame, worker_hosts
 from .reserve import NO_SPACE
 from .run import Run
@@ -145,6 +145,7 @@ STEP_STAGES: dict[str, Callable[[Run, StageHost, Step], Result | None]] = {
     "choose_victims": kills.choose,
     "await_replacements": kills.await_replacements,
     "watch_unstartable": unstartable.watch,
+    "run_step_module": steps.run_and_keep,
     "finish_task_file": steps.finish_task_file,
     "join_step": steps.join,
 }
@@ -153,6 +154,7 @@ HOST_STAGES: dict[str, Callable[[Run, StageHost, str], None]] = {
     "read_manager_log": start_blame.read_manager_log,
     "watch": watch.watch,
     "ask_worker": steps.ask_worker,
+    "compare_commands": own_commands.compare,
     "kill_victims": kills.kill,
     "remove_unstartable": unstartable.remove,
     "request_capture": capture_requests.request_capture,

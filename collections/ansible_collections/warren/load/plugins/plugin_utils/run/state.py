@@ -265,6 +265,7 @@ class RunState:
     objectives = StoredValue[list[Result]](Lifetime.LOAD, [])  # the objectives, with the user's changes applied
     identity = StoredValue[Identity | None](Lifetime.LOAD, None)
     dropped = StoredValue[list[str]](Lifetime.LOAD, [])  # hosts that Ansible removed from the play during the steps
+    compares_commands = StoredValue(Lifetime.LOAD, False)  # whether hosts have been asked to
     cleanup = StoredValue[Result](Lifetime.LOAD, {})
     # The result of the module call that unlocks the cluster. That call is made only if the cleanup did not unlock it.
     release = StoredValue[Result](Lifetime.LOAD, {})
@@ -314,6 +315,7 @@ class RunState:
         self.worker_lines = FileMapping[list[str]](load / "worker-lines")  # what a step last printed of those
         self.faults = FileMapping[TargetedFault](load / "faults")
         self.kills = FileMapping[Result](load / "kills")  # by step, the containers that it chose
+        self.container_kinds = FileMapping[dict[str, list[int]]](load / "container-kinds")  # see own_commands.py
         self.unkept_logs = FileMapping[str](load / "unkept-logs")  # by host, the reason
         self.errors = FileMapping[Error](load / "errors")
         self.capture_errors = FileMapping[str](load / "capture-errors")  # errors from forwarding profiling requests

@@ -22,6 +22,7 @@ if __name__ == "__main__":
     sys.dont_write_bytecode = True  # under sudo, it would leave root's files in the collection
     sys.path.insert(0, str(Path(__file__).resolve().parents[6]))
 
+from ansible_collections.warren.load.plugins.module_utils.api.images import SLEEP
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import image_archive
 
 PROGRAM = "/bin/busybox"
@@ -45,7 +46,7 @@ def is_static(program: bytes) -> bool:
     )
 
 
-def write_image(path: str, command: str = image_archive.SLEEP, program: str = PROGRAM) -> None:
+def write_image(path: str, command: str = SLEEP, program: str = PROGRAM) -> None:
     """Write an image archive that runs ``command`` in busybox's shell. Raises ImageError on failure."""
     try:
         with open(program, "rb") as stream:
@@ -68,7 +69,7 @@ def main() -> int:
     """Parse the command line and write the image archive. Return the exit code."""
     parser = argparse.ArgumentParser(description="Make a container image of busybox.")
     parser.add_argument("archive")
-    parser.add_argument("--command", default=image_archive.SLEEP, help="what the container runs (default: %(default)s)")
+    parser.add_argument("--command", default=SLEEP, help="what the container runs (default: %(default)s)")
     arguments = parser.parse_args()
     try:
         write_image(arguments.archive, arguments.command)

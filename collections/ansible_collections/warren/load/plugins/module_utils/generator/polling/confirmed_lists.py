@@ -13,7 +13,7 @@ from __future__ import annotations
 import typing as t
 
 from ...api.worker_limits import PURGE_MARK
-from ...records.run_names import run_id_of_unstartable
+from ...records.run_names import run_id_of_trial
 
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
@@ -36,7 +36,7 @@ def must_stay(item: object) -> bool:
 
 def is_revivable(item: object) -> bool:
     """Return whether an item's return would count as `revived-records`. Our own purge can restore a record too."""
-    if run_id_of_unstartable(getattr(item, "service_name", "")):  # no other check may depend on these
+    if run_id_of_trial(getattr(item, "service_name", "")):  # no other check may depend on these
         return False
     return not must_stay(item) and getattr(item, "runtime_container_id", "") != PURGE_MARK
 

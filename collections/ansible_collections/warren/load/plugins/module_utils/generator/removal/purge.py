@@ -33,7 +33,7 @@ from ...node.processes import supervision
 from ...records import journal
 from ...records.container_ids import ContainerRecorder
 from ...records.events import CreateOutcome, Deleted, DeleteSent, Event, ReportsIgnored
-from ...records.run_names import run_id_of_canary, run_id_of_claim, run_id_of_probe, run_id_of_unstartable
+from ...records.run_names import run_id_of_canary, run_id_of_claim, run_id_of_probe, run_id_of_trial
 from ...text.units import pluralize
 from ..checks import lost_writes
 from ..polling.observing import Observer, in_background
@@ -277,7 +277,7 @@ class Cleanup:
         for record_id in retired:
             self._record_step(record_id, STOPPING)
         self._recorder.take(
-            record for record in self.containers_left.values() if not run_id_of_unstartable(record.service_name)
+            record for record in self.containers_left.values() if not run_id_of_trial(record.service_name)
         )
 
     async def _find_unlisted(self, listed_ids: set[str]) -> list[ServiceRecord]:
@@ -510,7 +510,7 @@ class Cleanup:
 
 
 def _is_auxiliary(service_name: str) -> bool:
-    return any(run_of(service_name) for run_of in (run_id_of_probe, run_id_of_canary, run_id_of_unstartable))
+    return any(run_of(service_name) for run_of in (run_id_of_probe, run_id_of_canary, run_id_of_trial))
 
 
 def next_report(record: ContainerRecord) -> t.Any:

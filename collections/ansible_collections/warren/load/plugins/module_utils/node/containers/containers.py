@@ -58,12 +58,13 @@ def shim_pids(ids: set[str]) -> dict[str, int]:
     """Return the shim's pid by container id, for each of the given containers that has a running shim."""
     if not process_table.has_proc():
         return {}
-    pids = {}
-    for pid, argv in _shims(process_table.read_process_table()).items():
-        container = _option_value(argv, "-id")
-        if container in ids:
-            pids[container] = pid
-    return pids
+    by_shim = container_by_shim(process_table.read_process_table())
+    return {container: pid for pid, container in by_shim.items() if container in ids}
+
+
+def container_by_shim(processes: dict[int, tuple[str, int]]) -> dict[int, str]:
+    """Return the id of the container of each of Warren's shims, by the shim's pid."""
+    return {pid: _option_value(argv, "-id") for pid, argv in _shims(processes).items()}
 
 
 def running_by_container(address: str) -> dict[str, bool]:

@@ -201,10 +201,15 @@ class FirstPlacement(Record):
 
 
 class Commands(Record):
-    """The services that were sent with a command, and those of them for which Warren returns none."""
+    """The services that were sent with a command, and those of them for which Warren returns none.
+
+    ``compared`` counts containers, and ``differing`` those that lack their service's command or environment.
+    """
 
     sent: Count = ABSENT
     dropped: Count = ABSENT
+    compared: Count = ABSENT
+    differing: Count = ABSENT
 
 
 class HeartbeatCommits(Record):

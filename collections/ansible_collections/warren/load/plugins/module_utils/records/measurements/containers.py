@@ -158,6 +158,29 @@ class KillContainersResult(Record):
     started: Moment = ABSENT
 
 
+class TrialCase(Record):
+    """One way in which a trial provoked its defect, which showed ``count`` times in ``of`` chances."""
+
+    name: str
+    count: int
+    of: int
+    container: t.Annotated[str, Doc("One of the containers that were counted.")] = ABSENT
+
+
+class WorkerTrialResult(Record):
+    """What a worker did when one of its known defects was provoked."""
+
+    defect: str = ABSENT
+    cases: Sequence[TrialCase] = ABSENT
+    tried: t.Annotated[Whole, Doc("The containers of the cases. One may be in several.")] = ABSENT
+    obstacle: t.Annotated[str, Doc("Why not all cases could be tried.")] = ABSENT
+    worker_kills: t.Annotated[Whole, Doc("How often the trial killed the worker, and started it again.")] = ABSENT
+    container_ids: Sequence[str] = ABSENT
+    service_ids: Sequence[str] = ABSENT
+    started: Moment = ABSENT
+    duration: Seconds = ABSENT
+
+
 class UnstartableContainer(Record):
     """A container that cannot start. ``state`` is the last live state in which Warren listed it."""
 

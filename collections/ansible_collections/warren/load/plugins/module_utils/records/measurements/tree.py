@@ -13,7 +13,7 @@ from ..shapes import Doc
 from .calls import LatencyResult, RpcTotals, ThroughputResult
 from .capacity import CapacityResult
 from .checks import Agreement, DefectSigns, Failing, JudgedSideEffects, LostWorkers, RunInvariants, RunReplies
-from .containers import Containers, FailedStarts, KillContainersResult, Retired, UnstartableResult
+from .containers import Containers, FailedStarts, KillContainersResult, Retired, UnstartableResult, WorkerTrialResult
 from .defects import DefectRow
 from .faults import AuditWritesResult, Failover, InjectedFaults, Loss, ProbeResult, RecoveryResult
 from .profiles import Profiles, Site
@@ -51,6 +51,7 @@ class Measurements(Record):
     rolling_update: RollingUpdateResult = ABSENT
     kill_containers: KillContainersResult = ABSENT
     unstartable: UnstartableResult = ABSENT
+    worker_trial: WorkerTrialResult = ABSENT
     settle: SettleResult = ABSENT
     capacity: CapacityResult = ABSENT
     recovery: RecoveryResult = ABSENT

@@ -7,18 +7,15 @@ from __future__ import annotations
 
 import math
 import re
-import typing as t
 
 from ....module_utils.api import known_defects as known
+from ....module_utils.api.worker_limits import TOO_LARGE
 from ..containers.rollouts import rollouts
 from ..processes.process_figures import worker_rows
 from .evidence import MeasuredRun, Rule, Sighting, only_seen, share
 from .records import deletion_outcomes
+from .worker_trials import tried
 
-if t.TYPE_CHECKING:
-    pass
-
-_TOO_LARGE = "received message larger than max"  # gRPC's words
 _RELATIVE_PATH = re.compile(r"shim task: mkdir [\w.]")  # containerd's words
 
 
@@ -60,7 +57,7 @@ def _stop_reports(run: MeasuredRun) -> Sighting | None:
 def _reply_size(run: MeasuredRun) -> Sighting | None:
     logs = [row.log for row in worker_rows(run.measurements.resources) if run.real_workers]
     rejecting_workers = sum(
-        any(_TOO_LARGE in line for line in (log.first_error, log.first_refused) if line) for log in logs
+        any(TOO_LARGE in line for line in (log.first_error, log.first_refused) if line) for log in logs
     )
     return only_seen(rejecting_workers, "worker", "rejected a reply")
 
@@ -74,7 +71,7 @@ def _exempt_stops(run: MeasuredRun, defect: known.Defect) -> tuple[int, int]:
 def _forgotten_containers(run: MeasuredRun) -> Sighting | None:
     """Seen if containerd kept a container that exited, or a restarted worker did not stop a container.
 
-    Absent if containers exited, and the workers removed all of them.
+    Only its reproducer tests both.
     """
     not_stopped = _exempt_stops(run, known.FORGOTTEN_CONTAINERS)[0]
     left_stopped, exited = run.measurements.containers.left_stopped, run.measurements.containers.exited or 0
@@ -83,6 +80,8 @@ def _forgotten_containers(run: MeasuredRun) -> Sighting | None:
     sighting = share(
         not_stopped + min(left_stopped or 0, exits), not_stopped + exits, "container", "stayed in containerd"
     )
+    if not (sighting and sighting.times):
+        return None
     return sighting if not_stopped else run.at_usual_pace(sighting)
 
 
@@ -97,11 +96,25 @@ def _early_stops(run: MeasuredRun) -> Sighting | None:
 
 
 def _commands(run: MeasuredRun) -> Sighting | None:
-    # No run looks inside a container, so a command that Warren returns proves nothing.
-    return only_seen(run.measurements.defect_signs.commands.dropped, "service", "lost the command")
+    """Seen if a service or a container lost what it was given. Only the reproducer tries enough to rule that out."""
+    commands = run.measurements.defect_signs.commands
+    if commands.differing:
+        return share(commands.differing, commands.compared or 0, "container", "lacked their command or environment")
+    return only_seen(commands.dropped, "service", "lost the command")
 
 
-RULES: dict[known.Defect, Rule] = {
+def _trial_or(defect: known.Defect, rule: Rule | None) -> Rule:
+    """Return a rule that reads the defect's trial. For a run without one, ``rule`` decides."""
+
+    def decide(run: MeasuredRun) -> Sighting | None:
+        if run.measurements.worker_trial.defect == defect.id:
+            return tried(run)
+        return rule(run) if rule else None
+
+    return decide
+
+
+_WITHOUT_TRIAL: dict[known.Defect, Rule | None] = {
     known.ORPHANS: _orphans,
     known.STOP_REPORTS: _stop_reports,
     known.REPLY_SIZE: _reply_size,
@@ -109,4 +122,6 @@ RULES: dict[known.Defect, Rule] = {
     known.EARLY_STOPS: _early_stops,
     known.COMMANDS: _commands,
     known.DATA_FOLDER: _data_folder,
+    known.IMAGE_PULLS: None,
 }
+RULES: dict[known.Defect, Rule] = {defect: _trial_or(defect, rule) for defect, rule in _WITHOUT_TRIAL.items()}

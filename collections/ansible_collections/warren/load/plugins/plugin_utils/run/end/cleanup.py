@@ -8,7 +8,7 @@ from __future__ import annotations
 from ....module_utils.records.run_names import seed_of
 from ...phases.rollout import stop_timeout
 from .. import service_values
-from ..load import after_power_cut, capture_requests, faults
+from ..load import after_power_cut, capture_requests, faults, own_commands
 from ..run import Run
 from ..stage_host import StageHost, require_success
 from ..state import Result
@@ -20,12 +20,15 @@ RELEASE_DEADLINE = 30.0  # the time limit in seconds for releasing the run's cla
 def clean_up(run: Run, host: StageHost) -> Result:
     """Remove what the run created, and return the result of the `cleanup` module, or {} if there is none.
 
-    This function may return before the cleanup ends, to request a profile of Warren. The playbook must then capture
-    the profile and call this function again.
+    This function may return before the cleanup ends, to ask other hosts for evidence, such as a profile of Warren.
+    The playbook must then do that, and call this function again.
     """
     state, settings = run.state, run.settings
     if run.check_mode or after_power_cut.fatal_cut(run):
         return {}
+    if not state.compares_commands and (hosts := own_commands.hosts_to_ask(run)):
+        state.compares_commands = True
+        return dict(capture_requests.ask("compare_commands", hosts, then="end_steps.yml"))
     arguments = {
         **settings["connection"],
         "run_id": run.id,

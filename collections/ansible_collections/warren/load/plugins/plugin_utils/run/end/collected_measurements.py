@@ -24,7 +24,7 @@ from ...phases.folding import Observations
 from ...results.model import TestedProgram
 from .. import abort
 from ..begin import builds
-from ..load import faults
+from ..load import faults, own_commands
 from ..nodes import container_trial, node_starts, start_blame
 from ..run import Run
 from ..state import CollectionResults, Result
@@ -169,6 +169,7 @@ class CollectedMeasurements:
             samplers=self.samples,
             removed=load(list[Removal], removals),
             containers=cleanup.containers or release.containers,
+            commands=own_commands.counted(run, cleanup.containers or release.containers),
             retired=cleanup._retired or release._retired,
             reported=cleanup._reported or release._reported,
             hosts=run.timed_hosts,

@@ -242,7 +242,10 @@ def _defect_signs(run: FoldInput) -> DefectSigns:
     steps = () if any(step.get("beside") for step in run.steps) else run.steps
     in_order = ((step["phase"], run.record_of(step)) for step in steps)
     commits = heartbeat_commits.while_steady(in_order, run.measurements, run.seen.resources)
-    return DefectSigns(heartbeats=commits or ABSENT) | defects.signs(run.records.values())
+    signs = DefectSigns(heartbeats=commits or ABSENT) | defects.signs(run.records.values())
+    if run.seen.commands:
+        signs.commands |= run.seen.commands
+    return signs
 
 
 def _cost(run: FoldInput, preflight: PreflightResult) -> Cost:

@@ -137,6 +137,12 @@ def start(run: Run, host: StageHost, step: Step) -> Result:
         return result
 
 
+def run_and_keep(run: Run, host: StageHost, step: Step) -> None:
+    """Run the module of a step that has a task file, and store its record. Raises StageError."""
+    with run.phase(step["id"]):
+        keep_result(run, step, run_module(run, host, step, arguments(run, step)))
+
+
 def keep_result(run: Run, step: Step, result: Result) -> Result:
     """Store and return the record of a step's module. Raises StageError if it failed, or if the run is aborted."""
     if result.get("_full_disk"):

@@ -16,8 +16,7 @@ from .watch import sockets_on
 
 def watch(run: Run, host: StageHost, step: Step) -> Result:
     """Run the step's module, and return the hosts to clean up under the key `hosts`. Raises StageError."""
-    with run.phase(step["id"]):
-        steps.keep_result(run, step, steps.run_module(run, host, step, steps.arguments(run, step)))
+    steps.run_and_keep(run, host, step)
     return {"changed": True, "hosts": list(run.settings["container_hosts"])}
 
 

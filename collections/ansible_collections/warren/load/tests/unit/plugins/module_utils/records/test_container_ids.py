@@ -39,6 +39,7 @@ def test_a_journal_knows_every_container_once(tmp_path):
     assert service_histories(events) == [
         {
             "id": "s1",
+            "name": "first",
             "replicas": 2,
             "running": [],
             "sent": times["create"],

@@ -147,7 +147,7 @@ def test_without_measurements_nothing_is_tested():
         ("stop-reports", updated(0, 0, not_stopped=9) | {"retired": {"observed": 15}}, SEEN, NOT_TESTED),
         ("stop-reports", updated(0, 0) | {"retired": {"observed": 15}}, NOT_TESTED, NOT_TESTED),
         ("forgotten-containers", {"containers": {"exited": 4, "left_stopped": 4}}, SEEN, SEEN),
-        ("forgotten-containers", {"containers": {"exited": 4, "left_stopped": 0}}, ABSENT, NOT_TESTED),
+        ("forgotten-containers", {"containers": {"exited": 4, "left_stopped": 0}}, NOT_TESTED, NOT_TESTED),
         ("forgotten-containers", {"containers": {"exited": 0, "left_stopped": 1}}, NOT_TESTED, NOT_TESTED),
         ("early-stops", {"retired": {"exempt": {"early-stops": {"observed": 9, "not_stopped": 1}}}}, SEEN, SEEN),
         ("rolling-update", updated(5, 5), SEEN, SEEN),

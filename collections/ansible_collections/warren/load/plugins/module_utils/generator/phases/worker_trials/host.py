@@ -1,0 +1,118 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The worker and its containers, as seen from inside a host of the sandbox.
+
+That host has its own process table, so every container in it belongs to the tested worker.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import os
+import shlex
+import shutil
+import signal
+import time
+from pathlib import Path
+
+from ....node.containers import containers
+from ....node.netns.resources import CONTAINERD_ROOT
+from ....node.processes import identity, supervision
+from ....node.system import namespaces, process_table
+
+# The host's only private folder that can hold the layers of a container.
+EMBEDDED_FOLDER = Path(CONTAINERD_ROOT, "embedded")
+# Warren writes the settings of its containerd to /etc, which the host shares with the machine.
+_OWN_ETC = 'mount -t overlay -o lowerdir=/etc,upperdir=etc,workdir=etc-work overlay /etc && exec "$@"'
+KILL_TIMEOUT = 30.0
+
+
+def require_sandbox() -> None:
+    """Raise ValueError on any other host, where a trial could signal somebody else's containers."""
+    label = f"{namespaces.LABEL_VARIABLE}=".encode()
+    if not any(variable.startswith(label) for variable in process_table.environment(1)):
+        raise ValueError("a trial of the worker runs only on a host of the sandbox")
+
+
+def main_processes() -> dict[str, int]:
+    """Return the first process of each container, by id. A container counts once the image's `sleep` runs in it."""
+    table = process_table.read_process_table()
+    tree = process_table.children(table)
+    return {
+        container: pid
+        for shim, container in containers.container_by_shim(table).items()
+        for pid in tree.get(shim, ())
+        if any(table[member][0] == "sleep" for member in process_table.with_descendants([pid], tree))
+    }
+
+
+def shims() -> list[int]:
+    return list(containers.container_by_shim(process_table.read_process_table()))
+
+
+def send(pid: int, number: signal.Signals) -> None:
+    with contextlib.suppress(ProcessLookupError):
+        os.kill(pid, number)
+
+
+class Worker:
+    """The worker's process. It starts again under its pid file, where the sampler and the cleanup find it."""
+
+    def __init__(self, pid_file: str, log_file: str) -> None:
+        record = identity.running_record(pid_file)
+        if record is None:
+            raise ValueError("the worker is not running")
+        variables = (os.fsdecode(entry).partition("=") for entry in process_table.environment(record.pid))
+        self._record = record
+        self._program = supervision.SupervisedProgram(
+            record.name,
+            process_table.command_line(record.pid),
+            pid_file,
+            log_file,
+            chdir=process_table.working_dir(record.pid),
+            environment={name: value for name, _equals, value in variables if name},
+            labels=record.labels,
+            ready_pattern="Worker is running",
+            confirmed_later=True,
+        )
+        self.kills = 0
+
+    def has_logged(self, text: str) -> bool:
+        return text in process_table.read_text(self._program.log_file)
+
+    def kill(self) -> None:
+        """Kill the worker, with the containerd that it may have started."""
+        if not self._record.is_running:
+            return
+        os.killpg(os.getpgid(self._record.pid), signal.SIGKILL)
+        self.kills += 1
+        deadline = time.monotonic() + KILL_TIMEOUT
+        while self._record.is_running and time.monotonic() < deadline:
+            time.sleep(supervision.POLL)
+
+    def start(self) -> None:
+        """Start the worker as it was. Raises SupervisionError."""
+        self._start(self._program)
+
+    def start_embedded(self, data_folder: str, containerd_config: str) -> None:
+        """Start the worker in EMBEDDED_FOLDER, and let it start its own containerd. Raises SupervisionError.
+
+        Warren unpacks no containerd if the data folder has a recent one. So the machine's can stand in, and a build
+        need not have one.
+        """
+        stand_in = EMBEDDED_FOLDER / data_folder / "bin/containerd"
+        for folder in (stand_in.parent, EMBEDDED_FOLDER / "etc", EMBEDDED_FOLDER / "etc-work"):
+            folder.mkdir(parents=True, exist_ok=True)
+        program, config = shlex.quote(shutil.which("containerd") or "containerd"), shlex.quote(containerd_config)
+        stand_in.write_text(f'#!/bin/sh\nexec {program} "$@" --config {config}\n', encoding="utf-8")
+        stand_in.chmod(0o755)
+        words = [word for word in self._program.argv if word != "--external-containerd"]
+        words[words.index("--data-dir") + 1] = data_folder
+        argv = ["unshare", "--mount", "sh", "-c", _OWN_ETC, "sh", *words]
+        self._start(dataclasses.replace(self._program, argv=argv, chdir=str(EMBEDDED_FOLDER)))
+
+    def _start(self, program: supervision.SupervisedProgram) -> None:
+        supervision.restart(program, self._record)
+        self._record = identity.read_record(program.pid_file) or self._record

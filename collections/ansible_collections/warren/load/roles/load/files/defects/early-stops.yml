@@ -1,0 +1,5 @@
+---
+description: stops containers while their start is held up
+settings: {managers: 1, workers: 1, worker_kind: real, services: 1, replicas: 1, probe_services: 0}
+steps:
+  - phase: worker_trial
