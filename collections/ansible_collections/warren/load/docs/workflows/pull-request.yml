@@ -10,6 +10,9 @@ permissions:
 concurrency:
   group: compare-${{ github.event.pull_request.number }}
   cancel-in-progress: true
+env:
+  # The ids of the known defects that you have repaired, separated by commas. Both jobs fail if one comes back.
+  FIXED: ""
 jobs:
   build:
     runs-on: ubuntu-24.04
@@ -44,6 +47,8 @@ jobs:
         with:
           base-binary: base/warren
           binary: new/warren
+          fixed: ${{ env.FIXED }}
+          # To accept one loss, add what the red summary prints, such as delete-p50:20, after a comma.
           settings: |
             threshold=5
 
@@ -58,3 +63,4 @@ jobs:
         with:
           playbook: qualify
           binary: new/warren
+          fixed: ${{ env.FIXED }}

@@ -66,6 +66,13 @@ def test_actionlint_accepts_the_examples(tmp_path: Path) -> None:
     assert done.returncode == 0, done.stdout + done.stderr
 
 
+def test_both_jobs_of_a_pull_request_get_the_repaired_defects() -> None:
+    workflow = read(COLLECTION / "docs/workflows/pull-request.yml")
+    steps = [step for job in workflow["jobs"].values() for step in job["steps"] if step.get("uses") == USES]
+    assert "FIXED" in workflow["env"]
+    assert [step["with"]["fixed"] for step in steps] == ["${{ env.FIXED }}"] * 2
+
+
 def test_actionlint_knows_the_inputs_and_outputs_of_the_action(tmp_path: Path) -> None:
     text = (COLLECTION / "docs/workflows/linux-netns.yml").read_text(encoding="utf-8")
     done = actionlint(tmp_path, {"typos.yml": text.replace("binary:", "program:").replace(".verdict", ".result")})
