@@ -48,7 +48,7 @@ _STEPS: list[StepOutline] = [
 ]
 _NO_SPACE = "no space left on device"  # ENOSPC, as Go and the C library word it
 # The names that a host may give its files.
-_FILE = re.compile(r"trace\.json|(profiles|samples)/[\w-]+(\.\w+)+")
+_FILE = re.compile(r"trace(-churn)?\.json|(profiles|samples)/[\w-]+(\.\w+)+")
 
 
 class Known(t.NamedTuple):

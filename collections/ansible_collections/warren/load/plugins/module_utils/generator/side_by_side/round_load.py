@@ -57,7 +57,7 @@ class EqualLoad:
         self._spec, self._turns, self._sides = spec, turns, turns.sides
         self.work = workload(spec["kinds"], spec["image"], spec["replicas"])
         self.expected = sum(self.work.of(index + 1).containers(spec["workers"]) for index in range(spec["services"]))
-        self._timed_indexes = range(spec["services"])[-TIMED_WRITES:]  # indexes into a side's services
+        self.timed_indexes = range(spec["services"])[-TIMED_WRITES:]  # indexes into a side's services
         self.parts: dict[str, range] = {}
         self.polls: dict[str, list[tuple[float, list[ContainerRecord]]]] = {side.name: [] for side in self._sides}
         self._heartbeats: dict[str, bytes] = {}
@@ -84,7 +84,7 @@ class EqualLoad:
 
     async def _fill(self, side: Side) -> None:
         deadline = time.monotonic() + FILL_DEADLINE
-        for created_count in range(self._timed_indexes.start):
+        for created_count in range(self.timed_indexes.start):
             if time.monotonic() > deadline:
                 raise side.break_off(f"only {created_count} services were created in {FILL_DEADLINE:g} s")
             self._record_created(side, await self._turns.call(side, "CreateService", self._create_request(side)))
@@ -94,7 +94,7 @@ class EqualLoad:
         for _call in range(WARM_UP_CALLS):
             await self._turns.both("ListServices")
         with self._part("create"):
-            for _service in self._timed_indexes:
+            for _service in self.timed_indexes:
                 replies = await self._turns.both("CreateService", self._create_request)
                 for side, reply in zip(self._sides, replies, strict=True):
                     self._record_created(side, reply)
@@ -223,7 +223,7 @@ class EqualLoad:
     async def delete(self) -> None:
         """Delete the services whose creates were timed, with a list after each."""
         with self._part("delete"):
-            for index in self._timed_indexes:
+            for index in self.timed_indexes:
                 for side in self._sides:
                     side.reporter.event(DeleteSent(ids=[side.services[index].id]))
                 await self._turns.both("DeleteService", lambda side, index=index: delete_request(side.services[index]))  # type: ignore[misc]

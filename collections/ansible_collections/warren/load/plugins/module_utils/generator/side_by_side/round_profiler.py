@@ -60,7 +60,7 @@ class RoundProfiler:
             self._save(moment, profile, began, await self.page("/debug/pprof/heap?gc=1"))
 
     @contextlib.asynccontextmanager
-    async def cpu(self) -> AsyncIterator[None]:
+    async def cpu(self, moment: str = "load") -> AsyncIterator[None]:
         """Save a CPU profile of the block. Go ends a profile early, and sends it, when the client stops writing."""
         began, connection = time.time(), None
         with self._noting_failure("cpu"):
@@ -72,7 +72,7 @@ class RoundProfiler:
             if connection:
                 with self._noting_failure("cpu"):
                     connection.shutdown(socket.SHUT_WR)
-                    self._save("load", "cpu", began, await self._side.inside(lambda: _read_body(connection)))
+                    self._save(moment, "cpu", began, await self._side.inside(lambda: _read_body(connection)))
 
     def _send_get(self, path: str) -> socket.socket:
         host, _colon, port = self._side.spec["http_address"].rpartition(":")

@@ -100,7 +100,8 @@ class Trace(t.TypedDict):
 
     ``cpu`` names the CPU profile. ``stacks`` counts the goroutines in all dumps by stack, without the idle ones.
     A stack has a line ``function file:line`` for each frame, innermost first. ``longest`` has, for each stack, the most
-    dumps that showed it during one call. Traces of earlier releases lack it.
+    dumps that showed it during one call. ``applied`` counts the stacks of Raft's state machine by the RPC whose write
+    it was applying, with "" for background work. Traces of earlier releases lack those two.
     """
 
     calls: int
@@ -108,8 +109,16 @@ class Trace(t.TypedDict):
     seconds_per_dump: float
     stacks: dict[str, int]
     longest: t.NotRequired[dict[str, int]]
+    applied: t.NotRequired[dict[str, dict[str, int]]]
 
 
 PAIRED = "paired"  # the `arrivals` of a round's latency phase
 CHECKS = "checks"  # the record of the checks of replies and invariants, which cover all phases
-TRACE_FILE = "trace.json"
+STATE_MACHINE = "github.com/hashicorp/raft.(*Raft).runFSM"  # the goroutine in which Raft applies the writes
+RAFT_WAIT = "github.com/hashicorp/raft.(*deferError).Error"  # where the author of a write waits for it
+CHURN = ("CreateService", "DeleteService")  # these RPCs are traced together, and apart from the others
+
+
+def trace_name(method: str) -> str:
+    """Return the name of the trace that has an RPC's calls. Its file is that name with `.json`."""
+    return "trace-churn" if method in CHURN else "trace"

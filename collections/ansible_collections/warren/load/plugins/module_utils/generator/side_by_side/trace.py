@@ -13,46 +13,60 @@ from __future__ import annotations
 import asyncio
 import itertools
 import json
+import re
 import time
 import typing as t
-from collections import Counter
+from collections import Counter, defaultdict, deque
 
 from ...api.client import decode_reply
 from ...api.cluster import require_name
-from .round_load import NEED_CONTAINERS, EqualLoad, blaming, delete_request
+from .round_load import EqualLoad, delete_request, each
 from .round_profiler import RoundProfiler
-from .spec import TRACE_FILE, Trace
+from .spec import CHURN, RAFT_WAIT, STATE_MACHINE, Trace, trace_name
 
 if t.TYPE_CHECKING:
+    from ...records.messages import ServiceRecord
     from .side import Side
     from .turns import Turns
 
 SECONDS = 8.0
+CHURN_SECONDS = 16.0  # a cycle has two commits, so it takes longer to gather as many samples
 DUMP_PAUSE = 0.01  # seconds between goroutine dumps
 IDLE_DUMPS = 20
+LIFETIME = 5  # cycles from a create to its delete, in which a prompt scheduler places the containers
 _DUMP = "/debug/pprof/goroutine?debug=1"
-_WRITES = ("CreateService", "DeleteService")
+_HANDLER = re.compile(r"/api/proto\._[A-Za-z0-9]+_(\w+)_Handler ")
 
 
 async def trace(load: EqualLoad, turns: Turns, methods: list[str]) -> None:
-    """Add a Trace of ``methods`` to each side's files. Raises BrokeOffError."""
+    """Add the traces of ``methods`` to each side's files. Raises BrokeOffError."""
     await load.create()
-    if set(methods) & set(NEED_CONTAINERS):
-        await load.await_containers()
-    await asyncio.gather(*(_trace_side(side, load, turns, methods) for side in turns.sides))
+    await load.await_containers()
+    if others := [method for method in methods if method not in CHURN]:
+        await each(turns.sides, lambda side: _trace_side(side, turns, others, _call(side, load, turns, others)))
+    if set(methods) & set(CHURN):
+        # The median create or delete of a round finds half of the timed services.
+        for index, side in itertools.product(load.timed_indexes[::2], turns.sides):
+            await turns.call(side, "DeleteService", delete_request(side.services[index]))
+        await each(turns.sides, lambda side: _trace_side(side, turns, list(CHURN), _churn(side, load, turns)))
 
 
-async def _trace_side(side: Side, load: EqualLoad, turns: Turns, methods: list[str]) -> None:
-    profiler, stacks, dump_count = RoundProfiler(side), Counter[str](), 0
+async def _trace_side(side: Side, turns: Turns, methods: list[str], calls: t.Awaitable[int]) -> None:
+    """Profile a side during ``calls``, which returns how often it called each of ``methods``."""
+    name, profiler = trace_name(methods[0]), RoundProfiler(side)
+    stacks, dump_count = Counter[str](), 0
     dumps_by_call = Counter[tuple[int, str]]()
+    applied: dict[str, Counter[str]] = defaultdict(Counter)
     idle_stacks = {stack for _dump in range(IDLE_DUMPS) for stack in _stacks(await profiler.page(_DUMP))}
-    async with profiler.cpu():
+    async with profiler.cpu(name):
         began = time.monotonic()
-        calling = asyncio.ensure_future(_call(side, load, turns, methods, began + SECONDS))
+        calling = asyncio.ensure_future(calls)
         while not calling.done():
             dump = _stacks(await profiler.page(_DUMP))
             stacks.update(dump)
             dumps_by_call.update((len(side.methods), stack) for stack in dump)
+            if (writer := _sole_writer(dump)) is not None:
+                applied[writer].update(stack for stack in dump if STATE_MACHINE in stack)
             dump_count += 1
             await asyncio.sleep(turns.random.uniform(0, 2 * DUMP_PAUSE))
         seconds = time.monotonic() - began
@@ -63,8 +77,23 @@ async def _trace_side(side: Side, load: EqualLoad, turns: Turns, methods: list[s
         "seconds_per_dump": seconds / dump_count,
         "stacks": active,
         "longest": {stack: count for stack, count in _longest(dumps_by_call).items() if stack in active},
+        "applied": {writer: dict(counts) for writer, counts in applied.items()},
     }
-    side.files[TRACE_FILE] = json.dumps(side_trace).encode()
+    side.files[f"{name}.json"] = json.dumps(side_trace).encode()
+
+
+def _sole_writer(dump: Counter[str]) -> str | None:
+    """Return whose write Raft is working on: the RPC that waits for it, or "" for background work.
+
+    Return None if several wait, because a dump does not show their order.
+    """
+    writers = {_method_of(stack) for stack in dump if RAFT_WAIT in stack}
+    return None if len(writers) > 1 else "".join(writers)
+
+
+def _method_of(stack: str) -> str:
+    """Return the RPC that a goroutine answers, or ""."""
+    return match[1] if (match := _HANDLER.search(stack)) else ""
 
 
 def _longest(dumps_by_call: Counter[tuple[int, str]]) -> dict[str, int]:
@@ -73,25 +102,33 @@ def _longest(dumps_by_call: Counter[tuple[int, str]]) -> dict[str, int]:
 
 
 def _serves(stack: str, methods: list[str]) -> bool:
-    """Return whether a goroutine answers a call of ``methods``. Workers send such calls to an idle manager too."""
-    return any(f"_{method}_Handler" in stack for method in methods)
+    """Return whether a goroutine may work for ``methods``. Workers make it do the same in an idle manager."""
+    return _method_of(stack) in methods or STATE_MACHINE in stack
 
 
-async def _call(side: Side, load: EqualLoad, turns: Turns, methods: list[str], end: float) -> int:
-    """Call the methods in a cycle until the monotonic time ``end``, and return how often each was called."""
-    kind = load.work.of(1)
-    for cycle in itertools.count(1):
-        if set(methods) & set(_WRITES):
-            name = kind.name(side.run_id, len(side.services) + cycle)
-            with blaming(side):
-                reply = await turns.call(side, "CreateService", kind.request(name).SerializeToString())
-                service = require_name(decode_reply("CreateService", reply).service, name, "CreateService")
-            await turns.call(side, "DeleteService", delete_request(service))
-        for method in (method for method in methods if method not in _WRITES):
+async def _call(side: Side, load: EqualLoad, turns: Turns, methods: list[str]) -> int:
+    """Call the methods in a cycle, and return how often each was called."""
+    end, cycles = time.monotonic() + SECONDS, 0
+    while time.monotonic() < end:
+        for method in methods:
             await turns.call(side, method, load.request(method)(side))
-        if time.monotonic() > end:
-            break
-    return cycle
+        cycles += 1
+    return cycles
+
+
+async def _churn(side: Side, load: EqualLoad, turns: Turns) -> int:
+    """Create and delete services in a cycle, and return how many."""
+    end, cycles, kind = time.monotonic() + CHURN_SECONDS, 0, load.work.of(1)
+    alive: deque[ServiceRecord] = deque()
+    while (goes_on := time.monotonic() < end) or alive:
+        if goes_on:
+            cycles += 1
+            name = kind.name(side.run_id, len(side.services) + cycles)
+            reply = await turns.call(side, "CreateService", kind.request(name).SerializeToString())
+            alive.append(require_name(decode_reply("CreateService", reply).service, name, "CreateService"))
+        if len(alive) > LIFETIME or not goes_on:
+            await turns.call(side, "DeleteService", delete_request(alive.popleft()))
+    return cycles
 
 
 def _stacks(dump: bytes) -> Counter[str]:

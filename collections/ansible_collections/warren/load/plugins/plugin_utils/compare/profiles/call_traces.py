@@ -9,39 +9,40 @@ from __future__ import annotations
 import dataclasses
 import math
 import typing as t
-from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
-from ....module_utils.generator.side_by_side.spec import TRACE_FILE, Trace
+from ....module_utils.generator.side_by_side.spec import RAFT_WAIT, Trace, trace_name
 from ....module_utils.text import untrusted
 from ....module_utils.text.units import quantity
 from ...profiles.pprof.profile import Frame
 from ..changes import FASTER, SLOWER, Change
 from .explanations import causes
 from .profile_gains import Gain, display_name
-from .profile_owners import StackOwner, owner, stable_name
+from .profile_owners import owner, stable_name
 from .profile_usage import CPU, WAITING, Stack, read_stacks
+from .state_machine import StateMachine, without_dispatch
 
 MIN_DEVIATIONS = 3.5  # a gain must exceed the sampling error this many times
 _STALL_FACTOR = 10  # the longest wait is mentioned if it is this many times the mean gain
-_WRITES = ("CreateService", "DeleteService", "UpdateService", "Heartbeat")
-_STATE_MACHINE = "github.com/hashicorp/raft.(*Raft).runFSM"  # the goroutine in which Raft applies the writes
 _PHRASES = {CPU: "uses {} more CPU", WAITING: "takes {} longer"}
 _SAVING_PHRASES = {CPU: "uses {} less CPU", WAITING: "takes {} less"}
 
 
 class _Samples(t.NamedTuple):
+    kind: str
     stacks: dict[Stack, float]  # the number of samples
     weight: float  # the ms per call that one sample stands for
     longest: dict[Stack, float]  # the most ms that one call spent in a stack
+    state_machine: StateMachine
 
 
 @dataclasses.dataclass
 class _Place:
     """The samples of a function or one of its callees by line, and the most ms that one call spent there."""
 
-    samples: Counter[str] = dataclasses.field(default_factory=Counter)
+    samples: dict[str, float] = dataclasses.field(default_factory=lambda: defaultdict(float))
     longest: float = 0.0
 
 
@@ -56,19 +57,19 @@ def trace_gains(folder: Path, changes: Sequence[Change]) -> list[Gain]:
     """Return the functions whose gain is certain, and can account for an RPC's slowdown.
 
     If the RPCs got faster, return the savings instead.
-    The goroutine dumps are used only if the CPU profiles explain nothing, because a caller also waits for CPU work.
     """
     if not changes:
         return []
     saving = all(change.verdict == FASTER for change in changes)
-    try:
-        base, new = (_read(folder / side) for side in (("new", "base") if saving else ("base", "new")))
-    except OSError, ValueError, LookupError:
-        return []
     gains: list[Gain] = []
     for change in changes:
-        for kind in (CPU, WAITING):
-            candidates = list(_gains(kind, base[kind], new[kind], change.measure.rpc, saving=saving))
+        try:
+            sides = ("new", "base") if saving else ("base", "new")
+            base, new = (_read(folder / side, change.measure.rpc) for side in sides)
+        except OSError, ValueError, LookupError:
+            continue
+        for before, after in zip(base, new, strict=True):
+            candidates = list(_gains(before, after, change.measure.rpc, saving=saving))
             if explaining := _most_exact(causes(change, candidates)):
                 gains += explaining
                 break
@@ -85,21 +86,25 @@ def _most_exact(gains: Sequence[Gain]) -> list[Gain]:
     return list(chosen.values())
 
 
-def _read(folder: Path) -> dict[str, _Samples]:
-    """Return one side's samples by kind: those of its CPU profile, and those of its goroutine dumps."""
-    trace = t.cast(Trace, untrusted.load_json(untrusted.read_file(folder / TRACE_FILE)))
+def _read(folder: Path, method: str) -> list[_Samples]:
+    """Return one side's samples of an RPC, the most telling first.
+
+    A call also waits for CPU work, and its wait for Raft includes the work of the state machine.
+    """
+    trace = t.cast(Trace, untrusted.load_json(untrusted.read_file(folder / f"{trace_name(method)}.json")))
     stacks, period = read_stacks(folder / "profiles" / trace["cpu"], "cpu") if trace["cpu"] else ({}, 1.0)
-    dump_counts: dict[Stack, float] = {_stack(text): count for text, count in trace["stacks"].items()}
+    cpu_counts = {stack: value / period for stack, value in stacks.items()}
+    state_machine = StateMachine({writer: _parsed(counts) for writer, counts in trace.get("applied", {}).items()})
     ms_per_dump = 1e3 * trace["seconds_per_dump"]
-    longest = {_stack(text): (count - 1) * ms_per_dump for text, count in trace.get("longest", {}).items()}
-    return {
-        CPU: _Samples({stack: value / period for stack, value in stacks.items()}, period / 1e6 / trace["calls"], {}),
-        WAITING: _Samples(dump_counts, ms_per_dump / trace["calls"], longest),
-    }
+    longest = {stack: (count - 1) * ms_per_dump for stack, count in _parsed(trace.get("longest", {})).items()}
+    dumps = _Samples(WAITING, _parsed(trace["stacks"]), ms_per_dump / trace["calls"], longest, state_machine)
+    outside_raft = _parsed({text: count for text, count in trace["stacks"].items() if RAFT_WAIT not in text})
+    cpu = _Samples(CPU, cpu_counts, period / 1e6 / trace["calls"], {}, state_machine)
+    return [cpu, dumps._replace(stacks=outside_raft), dumps]
 
 
-def _stack(text: str) -> Stack:
-    return tuple(map(_frame, reversed(text.splitlines())))
+def _parsed(counts: Mapping[str, int]) -> dict[Stack, float]:
+    return {tuple(map(_frame, reversed(text.splitlines()))): count for text, count in counts.items()}
 
 
 def _frame(text: str) -> Frame:
@@ -108,35 +113,34 @@ def _frame(text: str) -> Frame:
     return Frame(function, file, int(line), 0)
 
 
-def _works_for(method: str, stack: Stack, stack_owner: StackOwner) -> bool:
-    """Return whether a call of ``method`` waits for this goroutine. Any other may sleep or work without delaying it."""
-    if stack_owner.method:
-        return stack_owner.method == method
-    return method in _WRITES and any(stable_name(frame.function) == _STATE_MACHINE for frame in stack)
-
-
 def _places(side: _Samples, common_functions: set[str], method: str) -> dict[tuple[str, str], _Place]:
-    """Return the samples in the calls of ``method`` by (function, callee). The callee "" is the whole function."""
+    """Return the samples of the work for ``method`` by (function, callee). The callee "" is the whole function.
+
+    That is the work of its handler, and of the state machine on its writes. A call waits for no other goroutine.
+    """
     places: dict[tuple[str, str], _Place] = {}
     for stack, count in side.stacks.items():
-        stack_owner = owner(stack, common_functions)
-        if not (stack_owner.function and _works_for(method, stack, stack_owner)):
+        stack_owner, share = owner(stack, common_functions), 1.0
+        if stack_owner.method != method:
+            stack_owner = owner(without_dispatch(stack), common_functions)
+            share = side.state_machine.share(method, stack)
+        if not (stack_owner.function and share):
             continue
         for callee in dict.fromkeys((stack_owner.callee, "")):
             place = places.setdefault((stack_owner.function, callee), _Place())
-            place.samples[stack_owner.location] += round(count)
+            place.samples[stack_owner.location] += share * count
             place.longest = max(place.longest, side.longest.get(stack, 0.0))
     return places
 
 
-def _gains(kind: str, base: _Samples, new: _Samples, method: str, *, saving: bool) -> Iterator[Gain]:
+def _gains(base: _Samples, new: _Samples, method: str, *, saving: bool) -> Iterator[Gain]:
     """Yield the certain gains in the calls of ``method``: of each function as a whole, and then of its callees."""
     names = [{stable_name(frame.function) for stack in side.stacks for frame in stack} for side in (base, new)]
     before, after = (_places(side, names[0] & names[1], method) for side in (base, new))
-    phrase = (_SAVING_PHRASES if saving else _PHRASES)[kind]
+    phrase = (_SAVING_PHRASES if saving else _PHRASES)[new.kind]
     for (function, callee), place in sorted(after.items()):
         base_place = before.get((function, callee), _Place())
-        base_samples, new_samples = base_place.samples.total(), place.samples.total()
+        base_samples, new_samples = sum(base_place.samples.values()), sum(place.samples.values())
         gain = new_samples * new.weight - base_samples * base.weight
         if gain <= MIN_DEVIATIONS * math.sqrt((base_samples + new_samples) * base.weight * new.weight):
             continue
@@ -144,9 +148,9 @@ def _gains(kind: str, base: _Samples, new: _Samples, method: str, *, saving: boo
         text = f"{name} {phrase.format(quantity(gain, 'ms'))} per call"
         if callee:
             text += f", in {display_name(callee)}"
-        location = place.samples.most_common(1)[0][0]
+        location = max(place.samples, key=place.samples.__getitem__)
         if callee and location and not saving:
             text += f" ({untrusted.sanitise_line(location)})"
         if stall > _STALL_FACTOR * gain and not saving:
             text += f". One call waited there for {quantity(place.longest, 'ms')}"
-        yield Gain(kind, "managers", name, f"{text}.", 0.0, method, ms_per_call=gain, ms_in_one_call=stall)
+        yield Gain(new.kind, "managers", name, f"{text}.", 0.0, method, ms_per_call=gain, ms_in_one_call=stall)

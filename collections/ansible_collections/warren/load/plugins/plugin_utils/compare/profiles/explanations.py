@@ -3,8 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide whether a function can be the cause of a change.
 
-It can if what it gained would by itself move the measurement by at least MIN_PART of the change. The same goes for a
-saving and an improvement.
+It can if what it gained would by itself move the measurement by at least MIN_PART of the change. For the time of a
+call, the gain must lie in that call, and be at most MAX_PART of the change. The same goes for a saving and an
+improvement.
 """
 
 from __future__ import annotations
@@ -21,6 +22,7 @@ from .profile_usage import ALLOCATIONS, CPU, HEAP, WAITING
 
 # A true cause may show only half of a loss: traced calls find warm caches, and the garbage collector has its own cost.
 MIN_PART = 1 / 3
+MAX_PART = 2  # the timed calls cannot have done work that takes much longer than they lost
 # The measures that add up what a profile samples, with the kind of that profile and its processes.
 _TOTALS = {
     "manager-cpu": (CPU, "managers"),
@@ -64,7 +66,14 @@ def _explained_part(change: Change, gain: Gain) -> float:
     times = [time for value in (low, high) if (time := _milliseconds(value, measure)) is not None]
     if len(times) < 2:
         return 0.0
-    return _added_time(measure, gain, max(times)) / (max(times) - min(times))
+    if gain.kind not in (CPU, WAITING):
+        return 0.0
+    difference = max(times) - min(times)
+    if not _times_calls(measure):  # any work can delay a task, by the time that it takes meanwhile
+        return gain.ms_per_second * max(times) / 1e3 / difference
+    if not _is_in_call(measure, gain) or gain.ms_per_call > MAX_PART * difference:
+        return 0.0
+    return _added_to_call(measure, gain) / difference
 
 
 def _part_of_total(measure: Measure, gain: Gain, low: float, high: float) -> float:
@@ -82,17 +91,13 @@ def _milliseconds(value: float, measure: Measure) -> float | None:
     return convert(value, measure.unit, "ms")
 
 
-def _added_time(measure: Measure, gain: Gain, duration: float) -> float:
-    """Return the most ms that a gain can add to the measured call or task, which takes ``duration`` ms."""
-    if gain.kind not in (CPU, WAITING):
-        return 0.0
-    if _is_in_call(measure, gain):
-        return _added_to_call(measure, gain)
-    # Other work can delay a call only by the time that it takes meanwhile.
-    return gain.ms_per_second * duration / 1e3
+def _times_calls(measure: Measure) -> bool:
+    """Return whether a measure times calls. Tasks such as a rollout are timed in seconds, and calls are not."""
+    return measure.unit != "s"
 
 
 def _added_to_call(measure: Measure, gain: Gain) -> float:
+    """Return the most ms that a gain can add to the measured call."""
     affected = _affected_calls(measure)
     if affected == 1:
         return gain.ms_per_call
@@ -108,7 +113,7 @@ def _is_in_call(measure: Measure, gain: Gain) -> bool:
         return True
     if measure.rpc:
         return gain.timed and measure.id.startswith(_API_LATENCY)
-    return gain.timed and measure.unit != "s"  # tasks such as a rollout are timed in seconds, and calls are not
+    return gain.timed
 
 
 def _affected_calls(measure: Measure) -> float:

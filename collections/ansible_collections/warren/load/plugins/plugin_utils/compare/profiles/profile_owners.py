@@ -45,6 +45,10 @@ def function_names(usages: Iterable[ProfileUsage]) -> set[str]:
     return set(map(stable_name, {frame.function for usage in usages for stack in usage.stacks for frame in stack}))
 
 
+def warren_frames(stack: Stack) -> Stack:
+    return tuple(frame for frame in stack if _is_ours(stable_name(frame.function)))
+
+
 def owner(stack: Stack, common_functions: Collection[str]) -> StackOwner:
     """Return the Warren function that a stack's usage is attributed to.
 

@@ -25,22 +25,28 @@ AUDIT = f"encoding/json.Marshal /go/encode.go:160\n{WARREN}pkg/api.AuditIntercep
 LOCK = f"sync.(*RWMutex).RLock /go/rwmutex.go:72\n{CREATE}:207\n{GRPC}"
 NAP = f"time.Sleep /go/time.go:300\n{WARREN}pkg/scheduler.(*Scheduler).schedule /src/scheduler.go:94"
 OTHER_RPC = f"time.Sleep /go/time.go:300\n{WARREN}pkg/api.(*Server).Heartbeat /src/server.go:9"
-APPLY = (
-    f"time.Sleep /go/time.go:300\n{WARREN}pkg/manager.(*WarrenFSM).Apply /src/fsm.go:50\n"
-    "github.com/hashicorp/raft.(*Raft).runFSM.func1 /raft/fsm.go:101"
-)
+SCHEDULER_COMMIT = COMMIT.partition("\n")[0] + f"\n{WARREN}pkg/scheduler.(*Scheduler).schedule /src/scheduler.go:99"
+
+
+def applying(line, function=""):
+    """Return a stack of the state machine, which has called a function of the store from a line of its own."""
+    store = f"{WARREN}pkg/storage.(*BoltStore).{function} /src/boltdb.go:7\n" if function else ""
+    return (
+        f"time.Sleep /go/time.go:300\n{store}{WARREN}pkg/manager.(*WarrenFSM).Apply /src/fsm.go:{line}\n"
+        "github.com/hashicorp/raft.(*Raft).runFSM.func1 /raft/fsm.go:101"
+    )
 
 
 @pytest.fixture
 def sentences(tmp_path):
     """Compare two traces of 1000 calls. A goroutine in one dump stands for 0.02 ms per call."""
 
-    def compare(base, new, slowdown=1.0, statistic="p50", longest=None):
+    def compare(base, new, slowdown=1.0, statistic="p50", longest=None, applied=None):
         for side, stacks in (("base", base), ("new", new)):
             (tmp_path / side).mkdir()
-            content = {"calls": 1000, "cpu": "", "seconds_per_dump": 0.02, "stacks": stacks}
+            content = {"calls": 1000, "cpu": "", "seconds_per_dump": 0.02, "stacks": stacks, "applied": applied or {}}
             content |= {"longest": longest} if longest and side == "new" else {}
-            (tmp_path / side / "trace.json").write_text(json.dumps(content))
+            (tmp_path / side / "trace-churn.json").write_text(json.dumps(content))
         measure = Measure(f"create-{statistic}", "Create", "ms", tail=statistic != "p50", rpc="CreateService")
         change = Change(measure, [3], [3 + slowdown], SLOWER if slowdown > 0 else FASTER, 5)
         return [gain.sentence for gain in trace_gains(tmp_path, [change])]
@@ -67,8 +73,8 @@ def test_an_interceptor_is_named(sentences):
 
 @pytest.mark.parametrize(
     ("new", "slowdown"),
-    [({COMMIT: 190}, 1), ({COMMIT: 150, SLEEP: 50}, 4)],
-    ids=["may be chance", "explains a quarter"],
+    [({COMMIT: 190}, 1), ({COMMIT: 150, SLEEP: 50}, 4), ({COMMIT: 150, SLEEP: 50}, 0.35)],
+    ids=["may be chance", "explains a quarter", "three times the loss"],
 )
 def test_nothing_is_guessed(sentences, new, slowdown):
     assert sentences({COMMIT: 150}, new, slowdown) == []
@@ -79,9 +85,41 @@ def test_a_goroutine_for_which_the_call_does_not_wait_is_not_named(sentences, st
     assert sentences({COMMIT: 150}, {COMMIT: 150, stack: 400}) == []
 
 
-def test_a_write_waits_for_the_state_machine(sentences):
-    (sentence,) = sentences({COMMIT: 150}, {COMMIT: 150, APPLY: 50})
-    assert sentence.startswith("manager.(*WarrenFSM).Apply takes 1 ms longer per call, in time.Sleep")
+@pytest.mark.parametrize(
+    ("function", "name"), [("", "manager.(*WarrenFSM).Apply"), ("Save", "storage.(*BoltStore).Save")]
+)
+def test_the_state_machines_work_on_the_write_is_named_rather_than_the_wait_for_it(sentences, function, name):
+    own = applying(50, function)
+    (sentence,) = sentences({COMMIT: 150}, {COMMIT: 230, own: 50}, applied={"CreateService": {own: 3}})
+    assert sentence.startswith(f"{name} takes 1 ms longer per call, in time.Sleep")
+
+
+@pytest.mark.parametrize("writer", ["", "DeleteService", None], ids=["background", "another RPC", "unknown"])
+def test_the_state_machines_work_for_others_is_not_named(sentences, writer):
+    other = applying(60, "CreateContainer")
+    applied = {"CreateService": {applying(50, "CreateService"): 40}} | ({} if writer is None else {writer: {other: 9}})
+    assert sentences({COMMIT: 150}, {COMMIT: 150, other: 50}, applied=applied) == []
+
+
+def test_work_that_others_cause_too_counts_by_the_share_of_the_rpc(sentences):
+    shared = applying(60, "UpdateContainer")
+    applied = {"CreateService": {shared: 10}, "Heartbeat": {shared: 30}}
+    (sentence,) = sentences({COMMIT: 150}, {COMMIT: 150, shared: 200}, applied=applied)
+    assert sentence.startswith("storage.(*BoltStore).UpdateContainer takes 1 ms longer per call")
+
+
+def test_a_call_that_queues_behind_other_writes_is_named_for_its_wait(sentences):
+    other = applying(60, "CreateContainer")
+    (sentence,) = sentences({COMMIT: 150}, {COMMIT: 230, other: 80}, applied={"": {other: 9}})
+    assert sentence.startswith("api.(*Server).CreateService takes 1.6 ms longer per call, in raft.(*deferError).Error")
+
+
+@pytest.mark.parametrize(
+    ("stacks", "writer"),
+    [([COMMIT, NAP], "CreateService"), ([SCHEDULER_COMMIT, SLEEP], ""), ([], ""), ([COMMIT, SCHEDULER_COMMIT], None)],
+)
+def test_a_write_belongs_to_the_only_one_that_waits_for_raft(stacks, writer):
+    assert trace._sole_writer(Counter(stacks)) == writer
 
 
 @pytest.mark.parametrize(("slowdown", "named"), [(150, True), (1500, False)])
@@ -134,3 +172,4 @@ def test_a_goroutine_in_a_traced_call_is_never_idle():
     assert trace._serves(LOCK, ["CreateService"])
     assert not trace._serves(LOCK, ["Heartbeat"])
     assert not trace._serves(NAP, ["CreateService"])
+    assert trace._serves(applying(50), ["Heartbeat"])

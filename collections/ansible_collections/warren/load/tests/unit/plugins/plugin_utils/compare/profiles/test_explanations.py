@@ -31,7 +31,6 @@ def gain(kind="CPU", process="managers", function="f", share=0.0, **amounts):
         (loss("create-p50", 3, 4), *(gain(method=rpc, timed=True, ms_per_call=1) for rpc in ("CreateService", "Get"))),
         (loss("api-latency-p50", 1, 2), *(gain(method="Get", timed=timed, ms_per_call=1) for timed in (True, False))),
         (loss("heartbeat-p99", 24, 174), *(gain(method="Heartbeat", ms_per_call=ms) for ms in (0.6, 0.4))),
-        (loss("heartbeat-p99", 24, 174), gain(ms_per_second=400), gain(share=0.9, ms_per_second=3.89)),
         (loss("slowest-call", 10, 160), *(gain(method="Get", timed=True, ms_per_call=ms) for ms in (0.6, 0.4))),
         (loss("highest-rate", 1000, 500), *(gain(method="Get", timed=True, ms_per_call=ms) for ms in (0.4, 0.3))),
         (loss("scheduling-work", 0.1, 0.2), gain(ms_per_second=200), gain(method="Get", timed=True, ms_per_call=90)),
@@ -45,6 +44,17 @@ def gain(kind="CPU", process="managers", function="f", share=0.0, **amounts):
 )
 def test_a_cause_accounts_for_a_third_of_the_loss(change, enough, too_little):
     assert causes(change, [too_little, enough]) == [enough]
+
+
+@pytest.mark.parametrize("name", ["delete-p50", "heartbeat-p99", "slowest-call", "highest-rate"])
+@pytest.mark.parametrize("method", [None, "CreateService"], ids=["background", "another RPC"])
+def test_other_work_explains_no_call(name, method):
+    assert causes(loss(name, 2.32, 2.49), [gain(method=method, ms_per_call=0.17, ms_per_second=70)]) == []
+
+
+def test_a_cause_is_not_several_times_its_effect():
+    gains = [gain(method="DeleteService", ms_per_call=ms) for ms in (0.49, 0.3)]
+    assert causes(loss("delete-p50", 2.32, 2.49), gains) == gains[1:]
 
 
 def test_no_profile_explains_a_log():
