@@ -22,9 +22,10 @@ from ..plugin_utils.actions.argument_specs import documented_spec
 from ..plugin_utils.actions.controlling import ControllerAction
 from ..plugin_utils.actions.playbook_process import cleaning_up_after_playbook
 from ..plugin_utils.ansible_glue.ansible_compat import load_extra_vars, vars_of_play
-from ..plugin_utils.compare import gate, sizes
+from ..plugin_utils.compare import sizes, thresholds
 from ..plugin_utils.compare.reports import one_set, two_sets
 from ..plugin_utils.compare.reports.set_report import SetReport, printed_lines, write_all
+from ..plugin_utils.compare.thresholds import Threshold
 from ..plugin_utils.deploy import wheels
 from ..plugin_utils.display.wording import display_path
 from ..plugin_utils.plan.scenario_files import ScenarioError
@@ -40,12 +41,12 @@ from ..plugin_utils.results.run_folders import write
 from ..plugin_utils.run import cluster_lookup
 from ..plugin_utils.run.state import Result
 from ..plugin_utils.series import launch, method, request
-from ..plugin_utils.series.children import SCENARIO, Children, planned_variables
+from ..plugin_utils.series.children import SCENARIO, Children, own_objective_ids, planned_variables
 from ..plugin_utils.series.display import SeriesDisplay
 from ..plugin_utils.series.driver import Driver, RunSpec, SeriesProgress
 from ..plugin_utils.series.extension import run_extended
 from ..plugin_utils.series.inputs import changed_inputs, inputs
-from ..plugin_utils.series.large_rounds import ROUNDS, SIZES, LargeRounds
+from ..plugin_utils.series.large_rounds import ROUNDS, SIZES, LargeRounds, omissions
 from ..plugin_utils.series.launch import Launcher, Supervisors
 from ..plugin_utils.series.record import (
     DEFAULT_RUNS,
@@ -80,7 +81,7 @@ class _Options:
     playbook: str
     only_parts: tuple[str, ...]
     runs: int | None
-    threshold: float
+    threshold: Threshold
     programs: dict[str, request.SideProgram]
     checksums: dict[str, object]
     """The checksums of each program, by the option that names it."""
@@ -134,6 +135,9 @@ class ActionModule(ControllerAction):
         setup = self._derive_setup(cluster, programs, task_vars)
         variables |= setup.manager_limit
         obstacles = _choose_method(series, cluster, given, setup, has_leftovers=has_leftovers)
+        _check_threshold(
+            given.threshold, series, playbook, cluster, (task_vars | variables, self._templar, self._loader)
+        )
         # Side-by-side rounds reuse this playbook's connection, so they also work if it prompted for a password.
         children = self._children(cluster, task_vars) if series.method != SIDE_BY_SIDE or has_leftovers else None
         for line in _plan(series, load, obstacles):
@@ -280,7 +284,7 @@ def _parse_options(options: dict[str, object], extra_vars: dict[str, object]) ->
         _refuse_single_binary(extra_vars)
     only_parts = parts.parse_names(options["part"]) if kind == "qualify" else ()
     runs = request.parse_runs(options["runs"])
-    threshold = gate.parse_threshold(options["threshold"])
+    threshold = thresholds.parse(options["threshold"])
     programs = {
         side: request.SideProgram(f"{side}_binary", str(options[f"{side}_binary"] or ""), options[f"{side}_sha256"])
         for side in filter(None, SIDES[kind])
@@ -331,8 +335,9 @@ def _choose_method(
         return obstacles
     if not has_leftovers:
         setup.host.refuse_running_nodes()
-    if not (cluster["resume"] or given.runs or method.given_sizes(setup.public)):
-        series.sizes = list(SIZES)
+    if not cluster["resume"]:
+        series.sized_by = [*(["runs"] if given.runs else []), *method.given_sizes(setup.public)]
+        series.sizes = [] if series.sized_by else list(SIZES)
     return []
 
 
@@ -348,6 +353,14 @@ def _set_comparison_method(series: Series, obstacles: list[method.SideBySideObst
         )
     series.method = SEQUENTIAL if obstacles else SIDE_BY_SIDE
     series.reason = obstacles[0].reason if obstacles else f"both clusters fit on {host}"
+
+
+def _check_threshold(threshold: Threshold, series: Series, playbook: str, cluster: Settings, scope: Context) -> None:
+    """Raise ResultsError if the threshold names something that the runs cannot measure."""
+    if series.method == SIDE_BY_SIDE:
+        threshold.check_names()
+    elif threshold.named and playbook.startswith("warren.load."):  # a user's playbook may add any objective
+        threshold.check_names(own_objective_ids(playbook, cluster, scope), per_step=True)
 
 
 def _method_text(series: Series) -> str:
@@ -369,7 +382,7 @@ def _plan(series: Series, load: str, obstacles: list[method.SideBySideObstacle])
     yield f"{load.removeprefix('warren.load.')}: {runs}{done_text}"
     if series.sizes:
         labels = all_of([size.label for size in LargeRounds.of(series)])
-        yield f"if those pass, {ROUNDS} rounds each with {labels}: about 6 more minutes"
+        yield f"then {ROUNDS} rounds each with {labels}: about 6 more minutes"
     if series.method == SEQUENTIAL:
         yield _method_text(series)
     if obstacles:
@@ -431,7 +444,7 @@ def _lock_series(series: Series, display: SeriesDisplay) -> Iterator[int]:
 
 
 def _build_report(
-    series: Series, threshold: float, stop_reason: str, new: request.SideProgram | None = None
+    series: Series, threshold: Threshold, stop_reason: str, new: request.SideProgram | None = None
 ) -> SetReport:
     sides = [series.results(side) for side in SIDES[series.kind]]
     if series.kind == "repeat":
@@ -446,6 +459,7 @@ def _build_report(
         method=_method_text(series),
         traces=series.folder / TRACES,
         new_program=new.settings() if new else {},
+        omissions=list(omissions(series)),
         sizes=[
             sizes.judge(rounds.results(), threshold)
             for rounds in LargeRounds.of(series)

@@ -11,7 +11,7 @@ import typing as t
 
 from ..plugin_utils.actions.argument_specs import documented_spec
 from ..plugin_utils.actions.controlling import ControllerAction
-from ..plugin_utils.compare.gate import parse_threshold
+from ..plugin_utils.compare import thresholds
 from ..plugin_utils.compare.reports import set_report, two_sets
 from ..plugin_utils.compare.reports.two_runs import compare, report
 from ..plugin_utils.compare.sets import find_set, read_set
@@ -39,14 +39,16 @@ class ActionModule(ControllerAction):
         # If a threshold is given, always compare the runs as sets, because only that comparison can pass or fail.
         if len(base) == len(new) == 1 and options["threshold"] in (None, ""):
             return self._two_runs([*base, *new])
-        return self._two_sets(base, new, parse_threshold(options["threshold"]))
+        return self._two_sets(base, new, thresholds.parse(options["threshold"]))
 
-    def _two_sets(self, base: list[Path], new: list[Path], threshold: float) -> dict[str, object]:
+    def _two_sets(self, base: list[Path], new: list[Path], threshold: thresholds.Threshold) -> dict[str, object]:
         if shared_ids := {stored_id(path.parent) for path in base} & {stored_id(path.parent) for path in new}:
             raise ResultsError(f"Run {min(shared_ids)} is in both `base` and `new`: name it on one side only.")
         folder = new[-1].parent / f"compare-{stored_id(base[0].parent)}"
         with reporting_damaged_results(*base, *new):
-            comparison = two_sets.report(read_set(base), read_set(new), threshold)
+            base_runs, new_runs = read_set(base), read_set(new)
+            threshold.check_names((base_runs + new_runs).objective_ids())
+            comparison = two_sets.report(base_runs, new_runs, threshold)
             show(set_report.printed_lines(comparison, "" if self._task.check_mode else display_path(folder / PAGE)))
             if not self._task.check_mode:
                 set_report.write_all(comparison, folder)

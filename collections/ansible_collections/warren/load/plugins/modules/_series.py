@@ -37,7 +37,7 @@ options:
     description: Number of runs of each program.
     type: raw
   threshold:
-    description: Percentage by which a measurement must be worse to fail the comparison.
+    description: Percentage by which a measurement must be worse to fail the comparison, as for the module C(compare).
     type: raw
   part:
     description: The parts of V(qualify) to run, or the known defects to test, as a list or separated by commas.

@@ -44,8 +44,9 @@ options:
     default: latest
   threshold:
     description: >-
-      Percentage by which a measurement must be worse to fail the comparison. The default is 5. If you set this option
-      and each side has only one run, the comparison fails with the verdict V(not enough runs).
+      Percentage by which a measurement must be worse to fail the comparison. The default is 5. A value such as
+      V(5,delete-p50:20) gives single measurements a tolerance of their own, by their ids in RV(changes). If you set
+      this option and each side has only one run, the comparison fails with the verdict V(not enough runs).
     type: raw
 """
 

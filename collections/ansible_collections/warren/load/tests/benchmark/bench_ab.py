@@ -35,7 +35,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.compare.changes import
     compute_changes,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.compare.compared_measures import CATALOG
-from ansible_collections.warren.load.plugins.plugin_utils.compare.gate import THRESHOLD, conclude
+from ansible_collections.warren.load.plugins.plugin_utils.compare.gate import conclude
+from ansible_collections.warren.load.plugins.plugin_utils.compare.thresholds import Threshold
 from ansible_collections.warren.load.plugins.plugin_utils.measure.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.series import large_rounds as large
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import MAX_ROUNDS
@@ -93,7 +94,7 @@ def resampled(rounds, chance, slower="", factor=1.0):
         for key, values in more_new.items():
             base[key] = [*base.get(key, ()), *more_base[key]]
             new[key] = [*new.get(key, ()), *(value * (factor if key.id == slower else 1) for value in values)]
-        changes = compute_changes(base, new, THRESHOLD, new)
+        changes = compute_changes(base, new, Threshold(), new)
         if conclude(changes)[0] != UNKNOWN:
             break
     return changes
@@ -113,7 +114,7 @@ def split(runs, chance, raised=""):
     drawn = chance.sample(runs, len(runs) // 2 * 2)
     base = {key: [run[key] for run in drawn[::2] if key in run] for key in runs[0]}
     new = {key: [run[key] * (1.1 if key.id == raised else 1) for run in drawn[1::2] if key in run] for key in runs[0]}
-    return compute_changes(base, new, THRESHOLD)
+    return compute_changes(base, new, Threshold())
 
 
 def share_slower(comparisons, name):
@@ -147,7 +148,7 @@ def large_rounds(chance):
             sides = swapped(chance.sample(rounds, large.CLOSE_CALL_ROUNDS), chance)
             for count in (large.ROUNDS, large.CLOSE_CALL_ROUNDS):
                 base, new = ({key: values[:count] for key, values in side.items()} for side in sides)
-                changes = compute_changes(base, new, THRESHOLD, new, sizes.tolerance_factor)
+                changes = compute_changes(base, new, Threshold(), new, sizes.tolerance_factor)
                 if not sizes.is_close_call(changes):
                     break
             if sizes.main_loss(changes) or any(map(sizes.is_masked, changes)) or sizes.likely_losses(changes):

@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.side_by_side
 from ansible_collections.warren.load.plugins.module_utils.generator.side_by_side.side import Side
 from ansible_collections.warren.load.plugins.module_utils.node.inspection import host
 from ansible_collections.warren.load.plugins.module_utils.node.processes import supervision
+from ansible_collections.warren.load.plugins.plugin_utils.compare.thresholds import Threshold
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import simulator_archive
 from ansible_collections.warren.load.plugins.plugin_utils.results import loader
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import SIDE_BY_SIDE, Series
@@ -108,9 +109,9 @@ class Comparison:
         self.rounds.play(RoundBatch(self.series, load or self.rounds.load), folder / "logs/round.log", self.say)
         return {path.parts[-3]: loader.load(path, masked=False) for path in folder.glob("*/*/results.json")}
 
-    def run(self):
+    def run(self, threshold=None):
         """Run all rounds, and return why they stopped early."""
-        return SideBySide(self.series, self.programs, self.rounds, self, 5.0).run()
+        return SideBySide(self.series, self.programs, self.rounds, self, threshold or Threshold()).run()
 
 
 _archive = functools.cache(simulator_archive.build)

@@ -12,6 +12,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.judge.rows import load_rows
 from ansible_collections.warren.load.plugins.plugin_utils.compare import changes, sizes
+from ansible_collections.warren.load.plugins.plugin_utils.compare.thresholds import Threshold
 from ansible_collections.warren.load.plugins.plugin_utils.measure.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.measure.processes import cpu_waits, raft_times, waste
 from ansible_collections.warren.load.tests.support.documented import DOCS
@@ -97,7 +98,7 @@ def test_the_rounds_of_a_large_cluster():
         measure = Measure({"list": "api-latency-p50", "create": "create-p50"}[call], call, "ms")
         new = [100 + float(percent) for percent in percents.split(", ")]
         base = [100] * len(new)
-        found = changes.compute_changes({measure: base}, {measure: new}, 5, [measure], sizes.tolerance_factor)
+        found = changes.compute_changes({measure: base}, {measure: new}, Threshold(), [measure], sizes.tolerance_factor)
         assert found[0].verdict == (changes.UNKNOWN if result.startswith("undecided") else result.strip("`"))
         if len(new) == 3:
             assert sizes.is_close_call(found) == ("more rounds" in result)

@@ -20,14 +20,14 @@ from ...module_utils.stats.shifts import Shift, mean, student_critical_value, we
 from ..measure.measures import Measure
 from ..report.model import ChangeVerdict
 from .compared_measures import SEND_LAG
+from .thresholds import Threshold
 
 SLOWER: t.Final = "slower"
 FASTER: t.Final = "faster"
 NO_CHANGE: t.Final = "no change"
 UNKNOWN: t.Final = "not enough runs"
 ALPHA = 0.01  # intervals have 99 % confidence, because a comparison tests about twenty measures
-# Tail latencies are noisier than any useful tolerance, so only the confidence interval prevents false alarms.
-TAIL_TOLERANCE, TAIL_ALPHA = 50.0, 0.001
+TAIL_ALPHA = 0.001
 MIN_SPREAD = 0.002  # lower bound on the standard deviation between runs, as rounded values can be identical
 MIN_RUNS = 2  # minimum runs per side
 MAX_SUGGESTED_RUNS = 200  # the maximum number of runs per side that a report recommends
@@ -53,6 +53,7 @@ class Change:
     scale: float | None = None  # the value that counts as 100 %; None if the change is a ratio
     paired: bool = False  # whether ``base`` and ``new`` are paired by round
     masked_loss: bool = False  # whether it would be `slower` if its worst new values were less bad
+    accepted: bool = False  # whether it would be `slower` if the threshold did not name it
 
     @property
     def difference(self) -> float | None:
@@ -89,22 +90,18 @@ class Change:
 def compute_changes(
     base: Mapping[Measure, Sequence[float]],
     new: Mapping[Measure, Sequence[float]],
-    threshold: float,
+    threshold: Threshold,
     paired: Collection[Measure] = (),
     factor: Callable[[Measure], float] = lambda _measure: 1.0,
 ) -> list[Change]:
-    """Return a Change for each measure in ``base`` or ``new``. ``threshold`` is in percent.
+    """Return a Change for each measure in ``base`` or ``new``.
 
     ``paired`` lists the measures whose base and new values are paired by round, in the same order. ``factor``
     returns the multiplier for a measure's tolerance.
     """
     changes = [
-        _judge(
-            measure,
-            base.get(measure, ()),
-            new.get(measure, ()),
-            factor(measure) * tolerance_of(measure, threshold),
-            paired=measure in paired,
+        _change(
+            measure, base.get(measure, ()), new.get(measure, ()), threshold, factor(measure), paired=measure in paired
         )
         for measure in sorted({**base, **new}, key=lambda measure: measure.row)
         if measure != SEND_LAG
@@ -116,11 +113,6 @@ def compute_changes(
         else change
         for change in changes
     ]
-
-
-def tolerance_of(measure: Measure, threshold: float) -> float:
-    """Return the percentage by which a measure may get worse."""
-    return max(threshold, TAIL_TOLERANCE) if measure.tail else threshold
 
 
 def is_speed(measure: Measure) -> bool:
@@ -140,6 +132,18 @@ def is_ratio_comparable(measure: Measure, *sides: Sequence[float]) -> bool:
 
 def _alpha(measure: Measure) -> float:
     return TAIL_ALPHA if measure.tail else ALPHA
+
+
+def _change(
+    measure: Measure, base: Sequence[float], new: Sequence[float], threshold: Threshold, factor: float, *, paired: bool
+) -> Change:
+    """Return the change of a measure. A tolerance of its own can accept a loss, but hides no gain."""
+    usual = _judge(measure, base, new, factor * threshold.usual(measure), paired=paired)
+    if measure.id not in threshold.named or usual.verdict == FASTER:
+        return usual
+    change = _judge(measure, base, new, threshold.of(measure, factor), paired=paired)
+    was_loss = usual.verdict == SLOWER or usual.masked_loss
+    return dataclasses.replace(change, accepted=was_loss and change.loss <= change.tolerance)
 
 
 def _judge(measure: Measure, base: Sequence[float], new: Sequence[float], tolerance: float, *, paired: bool) -> Change:

@@ -7,25 +7,23 @@
 from __future__ import annotations
 
 import dataclasses
-import math
 import typing as t
 from collections.abc import Sequence
 
 from ..report.model import ComparisonVerdict
-from ..results.results_error import ResultsError
 from . import crashes, outcomes
 from .changes import FASTER, NO_CHANGE, SLOWER, UNKNOWN, Change, compute_changes, is_write
 from .defects import DefectChange, compare_defects
 from .sets import RunSet, paired_values
+from .thresholds import Threshold
 
 BROKEN: t.Final = "fails"
 INVALID: t.Final = "invalid"
 ERROR: t.Final = "error"
 PASSING = (NO_CHANGE, FASTER)
-THRESHOLD = 5.0  # the default for the smallest slowdown, in percent, that fails a comparison
 # A comparison passes only if, for each primary measure, it rules out a loss of this many times the tolerance,
 # and the estimate is within the tolerance.
-_MAX_POSSIBLE_LOSS_FACTOR = 4
+MAX_POSSIBLE_LOSS_FACTOR = 4
 # Any other undecided measure prevents a pass if its estimate exceeds this many times the tolerance.
 # Lower factors fail many comparisons of identical programs on a busy machine.
 LIKELY_LOSS_FACTOR, _LIKELY_WRITE_LOSS_FACTOR = 2, 10
@@ -48,20 +46,7 @@ class Gate:
         return self.verdict in PASSING
 
 
-def parse_threshold(raw: object) -> float:
-    """Parse a threshold such as ``5`` or ``5%`` as a percentage. Raises ResultsError."""
-    if raw in (None, ""):
-        return THRESHOLD
-    try:
-        value = float(str(raw).strip().removesuffix("%"))
-    except ValueError:
-        value = math.nan
-    if not 0.5 <= value <= 1000:  # a value such as 0.05 was probably meant as 5 %
-        raise ResultsError(f"threshold is {str(raw)[:40]!r}: give a percentage from 0.5 to 1000, such as 5 for 5 %.")
-    return value
-
-
-def decide(base: RunSet, new: RunSet, threshold: float, error: str = "") -> Gate:
+def decide(base: RunSet, new: RunSet, threshold: Threshold, error: str = "") -> Gate:
     """Compare two sets of runs. ``error`` says why they are incomplete or not comparable."""
     before, after = outcomes.compared_values(base, new)
     paired = paired_values(base, new)
@@ -75,7 +60,7 @@ def decide(base: RunSet, new: RunSet, threshold: float, error: str = "") -> Gate
         verdict = BROKEN
     elif error:
         verdict = ERROR
-    elif excesses or any(change.fails for change in defects):
+    elif is_broken(base, new):
         verdict = BROKEN
     elif (
         (excesses := list(outcomes.doubts(base, new)))
@@ -87,16 +72,22 @@ def decide(base: RunSet, new: RunSet, threshold: float, error: str = "") -> Gate
     return Gate(verdict, changes, undecided, excesses, defects)
 
 
+def is_broken(base: RunSet, new: RunSet) -> bool:
+    """Return whether the new program fails the comparison, however fast it is."""
+    has_relapse = any(change.fails for change in compare_defects(base, new))
+    return crashes.crashed_at_start(new) or has_relapse or any(outcomes.failures(base, new))
+
+
 def conclude(changes: Sequence[Change]) -> tuple[ComparisonVerdict, bool, list[Change]]:
     """Return (verdict, whether the comparison passes, the undecided changes that may hide a loss)."""
-    changes = [change for change in changes if change.measure.part_of not in {other.measure.id for other in changes}]
+    changes = totals(changes)
     if any(change.verdict == SLOWER for change in changes):
         return SLOWER, False, []
     deciding = [change for change in changes if change.measure.primary] or changes
     unknown = [
         change
         for change in deciding
-        if change.looks_worse or change.worst_loss > _MAX_POSSIBLE_LOSS_FACTOR * change.tolerance
+        if change.looks_worse or change.worst_loss > MAX_POSSIBLE_LOSS_FACTOR * change.tolerance
     ]
     if unknown or not deciding:
         return UNKNOWN, False, unknown
@@ -106,6 +97,12 @@ def conclude(changes: Sequence[Change]) -> tuple[ComparisonVerdict, bool, list[C
     factor = LIKELY_LOSS_FACTOR if has_doubt else 1  # beside a possible loss, a slight gain does not set the verdict
     has_gain = any(change.verdict == FASTER and -change.loss > factor * change.tolerance for change in changes)
     return FASTER if has_gain else NO_CHANGE, True, []
+
+
+def totals(changes: Sequence[Change]) -> list[Change]:
+    """Return the changes, without those that only help to explain another."""
+    measure_ids = {change.measure.id for change in changes}
+    return [change for change in changes if change.measure.part_of not in measure_ids]
 
 
 def is_likely_loss(change: Change) -> bool:

@@ -49,6 +49,9 @@ class RunSet:
     def attempts(self) -> int:
         return len(self.documents) + len(self.errors)
 
+    def objective_ids(self) -> list[str]:
+        return [entry["id"] for document in self.documents for entry in document["judgement"]["objectives"]]
+
     def values(self) -> dict[Measure, list[float]]:
         """Map each measure to its values across the runs, skipping runs that did not record it."""
         by_measure: dict[Measure, list[float]] = {}

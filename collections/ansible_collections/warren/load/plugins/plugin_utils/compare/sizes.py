@@ -23,6 +23,7 @@ from .profiles.call_traces import trace_gains
 from .profiles.explanations import causes, needs_heap
 from .profiles.profile_gains import Gain, profile_gains
 from .sets import RunSet, paired_values
+from .thresholds import Threshold
 
 SizeVerdict = t.Literal["fails", "slower", "not enough runs", "invalid", "skipped", "faster", "no change"]
 SKIPPED: t.Final = "skipped"
@@ -82,7 +83,7 @@ class SizeRounds:
             if unjudged_counts.total() + _failure_count(self.new) > 1 or derives_from(objective.id, CERTAIN_FAILURES)
         ]
 
-    def changes(self, threshold: float) -> list[Change]:
+    def changes(self, threshold: Threshold) -> list[Change]:
         paired = paired_values(self.base, self.new)
         before, after = ({measure: values[side] for measure, values in paired.items()} for side in (0, 1))
         return [] if self.has_failure else compute_changes(before, after, threshold, paired, tolerance_factor)
@@ -110,7 +111,20 @@ def tolerance_factor(measure: Measure) -> float:
     return WRITE_FACTOR if is_write(measure) else TOLERANCE_FACTOR
 
 
-def judge(rounds: SizeRounds, threshold: float) -> SizeOutcome:
+def judge(rounds: SizeRounds, threshold: Threshold) -> SizeOutcome:
+    """Return the verdict on a size, with the functions that explain its losses and its improvements."""
+    outcome = decide(rounds, threshold)
+    loss, better = main_loss(outcome.changes), improvements(outcome.changes)
+    other_losses = [change for change in outcome.changes if change.verdict == SLOWER and change is not loss]
+    return dataclasses.replace(
+        outcome,
+        gains=_gains(rounds, [loss, *other_losses]) if loss else (),
+        savings=_gains(rounds, better) if better else (),
+    )
+
+
+def decide(rounds: SizeRounds, threshold: Threshold) -> SizeOutcome:
+    """Return the verdict on a size, without reading its profiles."""
     if crashed_at_start(rounds.new):
         return SizeOutcome(rounds, BROKEN)
     if any(change.fails for change in rounds.defects):
@@ -120,20 +134,17 @@ def judge(rounds: SizeRounds, threshold: float) -> SizeOutcome:
     if rounds.new_fails:
         return SizeOutcome(rounds, BROKEN)
     changes = final_changes(rounds, threshold)
-    if loss := main_loss(changes):
-        other_losses = [change for change in changes if change.verdict == SLOWER and change is not loss]
-        return SizeOutcome(rounds, SLOWER, changes, _gains(rounds, [loss, *other_losses]))
+    if main_loss(changes):
+        return SizeOutcome(rounds, SLOWER, changes)
     defects_ruled_out = all(change.green for change in rounds.defects)
     if rounds.unjudged or missing_measures(rounds.base, rounds.new, changes) or not defects_ruled_out:
         return SizeOutcome(rounds, INVALID, changes)
     if likely_losses(changes):
         return SizeOutcome(rounds, UNKNOWN, changes)
-    if better := improvements(changes):
-        return SizeOutcome(rounds, FASTER, changes, savings=_gains(rounds, better))
-    return SizeOutcome(rounds, NO_CHANGE, changes)
+    return SizeOutcome(rounds, FASTER if improvements(changes) else NO_CHANGE, changes)
 
 
-def final_changes(rounds: SizeRounds, threshold: float) -> list[Change]:
+def final_changes(rounds: SizeRounds, threshold: Threshold) -> list[Change]:
     """Return the changes after the last round. A masked loss then counts, because the user cannot add rounds."""
     return [
         dataclasses.replace(change, verdict=SLOWER) if is_masked(change) else change
@@ -170,11 +181,14 @@ def _possible_losses(changes: Sequence[Change]) -> list[Change]:
 
 
 def is_close_call(changes: Sequence[Change]) -> bool:
-    """Return whether a loss is unproven, or an unproven gain of a primary measure exceeds its tolerance every time."""
+    """Return whether a loss is unproven, or an unproven gain of a primary measure exceeds its tolerance every time.
+
+    A proven loss does not settle the size, because the user may accept it.
+    """
     medians = [change for change in changes if not (change.measure.tail or change.measure.part_of or change.scale)]
     unproven_loss = any(map(is_masked, changes)) or bool(_possible_losses(changes))
     steady_gain = any(change.measure.primary and max(_percents(change)) < -change.tolerance for change in medians)
-    return not main_loss(changes) and (unproven_loss or (steady_gain and not improvements(changes)))
+    return unproven_loss or (steady_gain and not improvements(changes))
 
 
 def is_masked(change: Change) -> bool:

@@ -11,14 +11,17 @@ from __future__ import annotations
 from ansible import context
 from ansible.template import Templar
 
+from ...module_utils.judge.rows import ObjectiveError
 from ...module_utils.text.units import all_of
 from ..ansible_glue.ansible_compat import DataLoader, load_extra_vars
 from ..ansible_glue.variables import Variables
 from ..results.model import Results
+from ..results.results_error import ResultsError
 from ..run import cluster_lookup
 from ..run.begin import recorded
 from ..settings.declarations import PREFIX, setting_of
 from ..settings.model import Settings
+from ..settings.user_files import objectives_file
 from . import inheritance, inputs, launch
 
 SCENARIO = "warren.load.scenario"
@@ -27,6 +30,18 @@ SCENARIO = "warren.load.scenario"
 def planned_variables(playbook: str, variables: Variables) -> dict[str, object]:
     """Return the variables that a run of ``playbook`` sees, with those that the playbook sets itself."""
     return {**variables, "load_scenario": ""} if playbook == SCENARIO else dict(variables)
+
+
+def own_objective_ids(playbook: str, cluster: Settings, scope: tuple[Variables, Templar, DataLoader]) -> list[str]:
+    """Return the ids in the user's file of objectives, and in the scenario's. Raises ResultsError or ScenarioError."""
+    variables, templar, loader = scope
+    rows = list(cluster_lookup.scenario(planned_variables(playbook, variables), templar, loader).objectives)
+    if path := cluster["objectives_file"]:
+        try:
+            rows += objectives_file.load(path, loader.get_text_file_contents)
+        except ObjectiveError as error:
+            raise ResultsError(str(error)) from error
+    return [str(row.get("id")) for row in rows]
 
 
 class Children:

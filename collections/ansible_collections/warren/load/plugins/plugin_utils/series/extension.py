@@ -9,11 +9,12 @@ from collections.abc import Callable
 
 from ..compare import gate
 from ..compare.changes import UNKNOWN
+from ..compare.thresholds import Threshold
 from ..results.results_error import reporting_damaged_results
 from .record import Series
 
 
-def needs_more_runs(series: Series, threshold: float) -> bool:
+def needs_more_runs(series: Series, threshold: Threshold) -> bool:
     """Return whether a comparison whose planned runs have ended gets more. Raises ResultsError."""
     if series.kind != "ab" or series.given_runs or series.runs >= series.max_runs:
         return False
@@ -21,7 +22,7 @@ def needs_more_runs(series: Series, threshold: float) -> bool:
         return gate.decide(series.results("base"), series.results("new"), threshold).verdict == UNKNOWN
 
 
-def run_extended(series: Series, threshold: float, run: Callable[[], str], say: Callable[[str], None]) -> str:
+def run_extended(series: Series, threshold: Threshold, run: Callable[[], str], say: Callable[[str], None]) -> str:
     """Execute a series' runs with ``run``, and more if they do not decide. Return why they stopped early, or "".
 
     The runs are added in one step, because each further look at the results raises the chance of a wrong verdict.

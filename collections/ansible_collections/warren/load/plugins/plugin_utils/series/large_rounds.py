@@ -9,8 +9,10 @@ import dataclasses
 import typing as t
 from collections.abc import Callable, Iterator
 
-from ..compare import sizes
-from .record import Series
+from ...module_utils.text.units import all_of
+from ..compare import gate, sizes
+from ..compare.thresholds import Threshold
+from .record import SIDE_BY_SIDE, Series
 from .round_runner import TRACES, RoundBatch
 from .sides import RoundLoad
 
@@ -59,7 +61,7 @@ class LargeRounds:
         base, new = series.results("base"), series.results("new")
         return sizes.SizeRounds(self.name, self.label, base, new, control, series.folder / TRACES, not series.pending())
 
-    def pending(self, threshold: float) -> Iterator[tuple[RoundBatch, str, Callable[[], bool]]]:
+    def pending(self, threshold: Threshold) -> Iterator[tuple[RoundBatch, str, Callable[[], bool]]]:
         """Yield each batch that needs rounds, with its label and a function that says when to stop."""
         series = self.batch.series
         for rounds in (ROUNDS, CLOSE_CALL_ROUNDS):
@@ -69,3 +71,31 @@ class LargeRounds:
                 yield self.batch, self.label, lambda: self.results().has_failure
         if self.results().needs_control:
             yield self.control, f"{self.label}, only the base", lambda: not self.results().needs_control
+
+
+def due(series: Series) -> list[LargeRounds]:
+    """Return the sizes that follow the finished small rounds. A build that is only slower may gain in them."""
+    return [] if _is_broken(series) else list(LargeRounds.of(series))
+
+
+def omissions(series: Series) -> Iterator[str]:
+    """Yield why large clusters did not run, unless all did."""
+    labels = [size.label for size in LargeRounds.of(series) if not size.batch.series.attempts]
+    if series.sizes and not labels:
+        return
+    if series.method != SIDE_BY_SIDE:
+        reason = "they need the programs to run side by side" + (f", and {series.reason}" if series.reason else "")
+    elif series.sized_by:
+        reason = f"you gave {all_of(series.sized_by)}"
+    elif not series.sizes:
+        reason = "the comparison was started without them"
+    elif _is_broken(series):
+        reason = "the new program fails in the small ones"
+    else:
+        reason = "the comparison stopped before them"
+    which = f" with {all_of(labels)}" if len(labels) < len(series.sizes) else ""
+    yield f"The large clusters{which} did not run, because {reason}."
+
+
+def _is_broken(series: Series) -> bool:
+    return gate.is_broken(series.results("base"), series.results("new"))

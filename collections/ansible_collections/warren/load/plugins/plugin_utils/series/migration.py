@@ -29,6 +29,7 @@ class SeriesFile(t.TypedDict):
     method: str
     reason: str
     sizes: list[str]
+    sized_by: list[str]
     min_rounds: int
     overlap: float
 
@@ -39,6 +40,7 @@ def migrate(saved: t.Mapping[str, object]) -> SeriesFile:
         "method": "",  # up to release 0.2, the sides of a comparison ran one after the other
         "reason": "",
         "sizes": [],  # up to release 0.4, a comparison had no large rounds
+        "sized_by": [],  # up to release 0.10
         "min_rounds": 6,  # up to release 0.5
         "overlap": 0.0,  # up to release 0.7, the parts of a scorecard ran one after the other
     }

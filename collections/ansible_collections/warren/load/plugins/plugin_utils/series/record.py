@@ -67,7 +67,7 @@ class Series:
     ``identity`` describes the series' inputs. The series can be resumed only if they are unchanged.
     ``method`` is "side by side" or "sequential" for an A/B comparison, and ``reason`` explains that choice. A series
     without a method is sequential.
-    ``sizes`` names the large rounds that follow the small ones.
+    ``sizes`` names the large rounds that follow the small ones, and ``sized_by`` the options that ruled them out.
     ``overlap`` is the number of seconds that were saved because parts ran at the same time.
     """
 
@@ -80,6 +80,7 @@ class Series:
     method: str = ""
     reason: str = ""
     sizes: list[str] = dataclasses.field(default_factory=list)
+    sized_by: list[str] = dataclasses.field(default_factory=list)
     min_rounds: int = MIN_ROUNDS
     overlap: float = 0.0
 
@@ -122,6 +123,7 @@ class Series:
             saved["method"],
             saved["reason"],
             saved["sizes"],
+            saved["sized_by"],
             min_rounds=int(saved["min_rounds"]),
             overlap=saved["overlap"],
         )

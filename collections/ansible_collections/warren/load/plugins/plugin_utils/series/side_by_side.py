@@ -16,20 +16,21 @@ from ...module_utils.text.units import all_of
 from ..compare import gate, sizes
 from ..compare.changes import SLOWER, Change
 from ..compare.profiles.call_traces import worth_tracing
+from ..compare.thresholds import Threshold
 from ..results.results_error import reporting_damaged_results
+from . import large_rounds
 from .display import SeriesDisplay
 from .driver import Driver, InProcess, RunSpec, SeriesProgress
 from .extension import needs_more_runs, run_extended
-from .large_rounds import LargeRounds
 from .record import Series
 from .request import SideProgram
 from .round_runner import TRACES, RoundBatch, Rounds
 
 
-def has_pending_rounds(series: Series, threshold: float) -> bool:
+def has_pending_rounds(series: Series, threshold: Threshold) -> bool:
     if series.pending() or needs_more_runs(series, threshold):
         return True
-    return any(any(size.pending(threshold)) for size in LargeRounds.of(series))
+    return any(any(size.pending(threshold)) for size in large_rounds.due(series))
 
 
 @dataclasses.dataclass(frozen=True)
@@ -38,7 +39,7 @@ class SideBySide:
     programs: Mapping[str, SideProgram]
     rounds: Rounds
     display: SeriesDisplay
-    threshold: float
+    threshold: Threshold
 
     def run(self) -> str:
         """Run what is left of the comparison. Return the reason if it stopped early, else "". Raises ResultsError."""
@@ -50,8 +51,9 @@ class SideBySide:
             return stop_reason
         with reporting_damaged_results(series.folder):
             decision = gate.decide(series.results("base"), series.results("new"), self.threshold)
+            due = large_rounds.due(series)
         self._trace(small, [change for change in decision.changes if trace_gains or change.verdict == SLOWER])
-        for size in LargeRounds.of(series) if decision.green else ():
+        for size in due:
             for batch, label, is_decided in size.pending(self.threshold):
                 if stop_reason := self._drive(batch, label, is_decided):
                     return stop_reason

@@ -13,9 +13,10 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable
 from ansible_collections.warren.load.plugins.module_utils.generator.polling import retries
 from ansible_collections.warren.load.plugins.plugin_utils.compare.changes import compute_changes
-from ansible_collections.warren.load.plugins.plugin_utils.compare.gate import THRESHOLD, conclude
+from ansible_collections.warren.load.plugins.plugin_utils.compare.gate import conclude
 from ansible_collections.warren.load.plugins.plugin_utils.compare.reports import two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.compare.sets import read_set
+from ansible_collections.warren.load.plugins.plugin_utils.compare.thresholds import Threshold
 from ansible_collections.warren.load.tests.support import decisions, stored_runs
 from ansible_collections.warren.load.tests.support.decisions import objective, recorded_runs
 from ansible_collections.warren.load.tests.support.memory_warren import Warren, load_test
@@ -30,7 +31,7 @@ def compare(tmp_path):
         for side, documents in (("base", base), ("new", new)):
             stored_runs.store(tmp_path / side, *documents)
             sets.append(read_set(sorted((tmp_path / side).glob("*/results.json"))))
-        return two_sets.report(*sets, THRESHOLD, same_settings=True)
+        return two_sets.report(*sets, Threshold(), same_settings=True)
 
     return run
 
@@ -42,7 +43,7 @@ def random_splits(factors, runs):
         drawn = chance.sample(recorded, 2 * runs)
         base = {measure: [run[measure] for run in drawn[::2]] for measure in recorded[0]}
         new = {measure: [run[measure] * factors.get(measure.id, 1) for run in drawn[1::2]] for measure in recorded[0]}
-        yield conclude(compute_changes(base, new, THRESHOLD))[:2]
+        yield conclude(compute_changes(base, new, Threshold()))[:2]
 
 
 def test_an_unchanged_program_is_green(compare):

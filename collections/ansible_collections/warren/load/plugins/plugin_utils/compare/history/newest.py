@@ -19,11 +19,10 @@ from ...report.content import run_problems
 from ...report.wording import sentence
 from ...results import loader
 from ...results.results_error import ResultsError, reporting_damaged_results
-from ..changes import tolerance_of
 from ..compared_measures import SEND_LAG
-from ..gate import THRESHOLD
 from ..reports.cause_blocks import Block, merged, named
 from ..run_summaries import RunSummary, measures_of
+from ..thresholds import Threshold
 from . import wording
 from .folder import Runs
 from .groups import RunGroup, positive_offset
@@ -238,7 +237,7 @@ def _regression_start(measure: Measure, runs: Sequence[RunSummary]) -> int | Non
     losses = [sign * math.log(run.readings[measure] + offset) if measure in run.readings else math.inf for run in runs]
     # Estimate the noise from the differences between consecutive runs, which a level shift barely affects.
     steps = [abs(current - previous) for previous, current in itertools.pairwise(filter(math.isfinite, losses))]
-    noise, tolerance = 1.05 * statistics.median(steps or [0.0]), math.log1p(tolerance_of(measure, THRESHOLD) / 100)
+    noise, tolerance = 1.05 * statistics.median(steps or [0.0]), math.log1p(Threshold().of(measure) / 100)
     newest_level = statistics.median(losses[-IN_A_ROW:])
     for start in range(IN_A_ROW, len(runs) - IN_A_ROW + 1):
         baseline = sorted(losses[max(0, start - MAX_EARLIER_RUNS) : start])

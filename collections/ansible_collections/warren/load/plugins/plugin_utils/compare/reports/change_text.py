@@ -154,11 +154,14 @@ def ruled_out(changes: Sequence[Change]) -> str:
 
 def too_noisy(changes: Sequence[Change]) -> int:
     """Count the undecided measurements for which ruled_out() gives no bound."""
-    return sum(change.verdict == UNKNOWN and not (_is_bounded(change) or change.measure.part_of) for change in changes)
+    undecided = [change for change in changes if change.verdict == UNKNOWN and not change.accepted]
+    return sum(not (_is_bounded(change) or change.measure.part_of) for change in undecided)
 
 
 def _is_bounded(change: Change) -> bool:
     """Return whether the summary gives the largest loss that a change leaves possible."""
+    if change.accepted:
+        return False
     if change.verdict == UNKNOWN:
         matters = change.measure.primary or (change.looks_worse and not (change.measure.tail or change.scale))
         return matters and change.worst_loss < _MAX_USEFUL_BOUND

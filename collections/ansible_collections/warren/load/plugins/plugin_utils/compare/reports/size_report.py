@@ -12,7 +12,7 @@ from ...settings.follow_up import follow_up
 from ..changes import FASTER, SLOWER, UNKNOWN
 from ..gate import BROKEN, INVALID
 from ..outcomes import missing_measures
-from ..sizes import SKIPPED, SizeOutcome, likely_losses
+from ..sizes import SKIPPED, SizeOutcome, improvements, likely_losses
 from . import change_text, defect_report, failed_runs
 from .cause_blocks import Block, named
 
@@ -38,7 +38,9 @@ def problems(size: SizeOutcome) -> list[Block]:
 
 
 def gains(size: SizeOutcome) -> list[Block]:
-    return change_text.moved(size.changes, FASTER, size.savings, size.rounds.label) if size.verdict == FASTER else []
+    if not improvements(size.changes):
+        return []
+    return change_text.moved(size.changes, FASTER, size.savings, size.rounds.label)
 
 
 def tolerated(size: SizeOutcome) -> list[Block]:
@@ -57,7 +59,8 @@ def doubts(size: SizeOutcome) -> Iterator[str]:
 
 def sentence(size: SizeOutcome) -> str:
     """Return the size's outcome, for the full report."""
-    outcome = named(problems(size) or gains(size))
+    outcome = f"{named(problems(size))} {named(gains(size))}".strip()
     if not outcome and size.verdict != SKIPPED:
-        outcome = f"With {size.rounds.label}, no loss was found."
+        other = "other " if any(change.accepted for change in size.changes) else ""
+        outcome = f"With {size.rounds.label}, no {other}loss was found."
     return " ".join(filter(None, (outcome, *doubts(size), named(tolerated(size)[:1]))))

@@ -13,7 +13,7 @@ from ...report.wording import sentence
 from .. import crashes
 from ..changes import FASTER, SLOWER, UNKNOWN
 from ..defects import DefectChange
-from ..gate import ERROR, Gate
+from ..gate import BROKEN, ERROR, Gate, totals
 from ..outcomes import failed_objectives, invalid_sides, missing_measures
 from ..profiles.profile_gains import Gains
 from ..sets import RunSet
@@ -60,16 +60,24 @@ def tell(
     if invalid := invalid_sides(base, new):
         title = f"Most {all_of(invalid)} runs were invalid, so their values are unreliable."
         problems.append(Block("invalid", title, advice="Remove the cause that their reports name, and repeat them."))
-    if gate.verdict == UNKNOWN and (gate.undecided or not large_problems):
+    if (gate.undecided and gate.verdict != BROKEN) or (gate.verdict == UNKNOWN and not large_problems):
         problems.append(change_text.undecided(gate.undecided, series))
-    problems = merged(problems)
+    problems = sorted(merged(problems), key=lambda block: block.verdict != "fail")
 
     small_label = f"{base.documents[0]['run'].get('services')} services" if sizes and base.documents else ""
     # The last size is the heaviest, so its gain comes first.
     gains = [block for size in reversed(sizes) for block in size_report.gains(size)]
     gains = merged(gains + change_text.moved(gate.changes, FASTER, profiles.savings if profiles else [], small_label))
     repairs = defect_report.repairs(defects)
-    reason = named(problems or (gains[:1] if gate.verdict == FASTER else [])) or "Nothing got clearly worse or better."
+    all_changes = [*gate.changes, *(change for size in sizes for change in size.changes)]
+    reasons = [named(problems)] if problems else []
+    if gains and gate.verdict in (FASTER, SLOWER, UNKNOWN):
+        reasons.append(f"Better: {named(gains[:1])}" if problems else named(gains[:1]))
+    accepted = [change for change in totals(all_changes) if change.accepted]
+    if accepted and gate.green:
+        labels = all_of(list(dict.fromkeys(change.measure.label for change in accepted)))
+        reasons.append(f"The threshold accepts a loss in {labels}.")
+    reason = " ".join(reasons) or "Nothing got clearly worse or better."
     reported_ids = {name for block in (*problems, *tolerated) for name in block.objectives}
     caveats = [text for size in sizes for text in size_report.doubts(size)]
     if failed := [objective.label for objective in failed_objectives(new) if objective.id not in reported_ids]:

@@ -16,7 +16,8 @@ from ...display.blocks import Note, Section, Table
 from ...report.command import qualify_command
 from ...report.model import CaseState, ComparisonVerdict, JUnitCase, Problem
 from ...results.model import Results
-from ..changes import FASTER, MAX_SUGGESTED_RUNS, MIN_RUNS, NO_CHANGE, SLOWER, TAIL_TOLERANCE, UNKNOWN, Change, is_speed
+from .. import passing_threshold
+from ..changes import FASTER, MAX_SUGGESTED_RUNS, MIN_RUNS, NO_CHANGE, SLOWER, UNKNOWN, Change, is_speed
 from ..conditions import changed_settings_error, hollow_worker_notes
 from ..defects import DefectChange
 from ..gate import BROKEN, ERROR, INVALID, Gate, decide, is_likely_loss
@@ -25,7 +26,8 @@ from ..profiles.explanations import needs_heap
 from ..profiles.profile_gains import Gain, Gains, distinct, profile_gains
 from ..sets import RunSet, paired_values
 from ..sizes import SKIPPED, TOLERANCE_FACTOR, WRITE_FACTOR, SizeOutcome
-from . import defect_report, size_report
+from ..thresholds import TAIL_TOLERANCE, Threshold
+from . import defect_report, size_report, threshold_report
 from .cause_blocks import Block
 from .change_text import bound_text, mean_text, percent_text, size_text
 from .set_report import (
@@ -46,7 +48,7 @@ METHOD = (
     "its 99 % interval excludes zero and it grew by more than {} %. For tails, means, disk and log, those are 99.9 % "
     "and {} %."
 )
-_WORST_FIRST: tuple[ComparisonVerdict, ...] = (BROKEN, SLOWER, UNKNOWN, INVALID, FASTER)
+_WORST_FIRST: tuple[ComparisonVerdict, ...] = (ERROR, BROKEN, SLOWER, UNKNOWN, INVALID, FASTER, NO_CHANGE)
 HOLLOW = "Changed worker code did not run, because the workers were hollow."
 UNLIKE = "These runs had different test conditions, so their values cannot be compared."
 ALIKE = "ab.yml runs both programs under the same conditions."
@@ -66,7 +68,7 @@ NO_GAIN = "No function uses more CPU or allocates more than chance explains."
 def report(
     base: RunSet,
     new: RunSet,
-    threshold: float,
+    threshold: Threshold,
     *,
     error: str = "",
     same_settings: bool = False,
@@ -74,6 +76,7 @@ def report(
     method: str = "",
     traces: Path | None = None,
     sizes: Sequence[SizeOutcome] = (),
+    omissions: Sequence[str] = (),
     new_program: Mapping[str, object] | None = None,
 ) -> SetReport:
     """Return the report that compares two sets of runs.
@@ -83,7 +86,7 @@ def report(
     ``series`` is the id with which the user can resume the comparison to add runs.
     ``method`` is a phrase for the report that says how the programs were run, and why.
     ``traces`` is the folder with the profiles of the RPCs that got slower, or else faster.
-    ``sizes`` are the outcomes of the large rounds.
+    ``sizes`` are the outcomes of the large rounds, and ``omissions`` say why any did not run.
     ``new_program`` has the variables that name the new build, if this playbook started its runs.
     """
     documents = [*base.documents, *new.documents]
@@ -97,7 +100,8 @@ def report(
         error = changed_settings_error(documents)
     gate = _with_sizes(decide(base, new, threshold, error), sizes)
     paired = any(change.paired for change in gate.changes)
-    caveats = _caveats(base, new, ran_together=same_settings or paired)
+    caveats = [*omissions, *_caveats(base, new, ran_together=same_settings or paired)]
+    caveats += threshold_report.caveats(threshold, gate.changes, sizes)
 
     notes = [f"The programs ran {method}."] if method else []
     notes += [*([PAIRED] if paired else []), *differences, *remarks(sides), *caveats]
@@ -106,7 +110,7 @@ def report(
     if noisy := [change.measure.label for change in hidden if change.verdict == UNKNOWN and not change.measure.part_of]:
         notes.append(f"Not decided: {truncate_list(noisy, 6)}.")
     sections = [_measurements(shown, hidden, threshold)] if gate.changes else []
-    data = {"threshold": threshold, "differences": differences, "changes": list(map(_data, gate.changes))}
+    data = {"threshold": threshold.general, "differences": differences, "changes": list(map(_data, gate.changes))}
     if method:
         data["method"] = method
 
@@ -130,6 +134,9 @@ def report(
     else:
         story = tell(gate, sides, sizes, gains, defects, error=error, series=series)
         story.caveats += [*differences, *caveats]
+    if gate.verdict in (SLOWER, UNKNOWN) and (passing := passing_threshold.find(base, new, rounds, threshold)):
+        story.sections = [*story.sections, threshold_report.offer(passing, series)]
+        data["passing_threshold"] = str(passing)
     _add_limits_of_pass(story, gate, base, new, new_program)
     return build_set_report(
         "Warren A/B Comparison",
@@ -191,13 +198,9 @@ def _cases(
 
 
 def _with_sizes(gate: Gate, sizes: Sequence[SizeOutcome]) -> Gate:
-    """Return the gate of the small rounds. If it passes, a large size can fail it, or make it `faster`."""
-    if not gate.green:
-        return gate
-    for verdict in _WORST_FIRST:
-        if any(size.verdict == verdict for size in sizes):
-            return dataclasses.replace(gate, verdict=verdict)
-    return gate
+    """Return the gate of the small rounds, with the worst verdict of all sizes."""
+    verdicts = {gate.verdict, *(size.verdict for size in sizes)}
+    return dataclasses.replace(gate, verdict=next(verdict for verdict in _WORST_FIRST if verdict in verdicts))
 
 
 def _profile_changes(base: RunSet, new: RunSet, changes: Sequence[Change], traces: Path | None) -> Gains:
@@ -212,7 +215,7 @@ def _profile_changes(base: RunSet, new: RunSet, changes: Sequence[Change], trace
     return gains.after(traced_gains, []) if got_slower else gains.after([], traced_gains)
 
 
-def _sizes(sizes: Sequence[SizeOutcome], threshold: float) -> Section:
+def _sizes(sizes: Sequence[SizeOutcome], threshold: Threshold) -> Section:
     """Return a line for each size. Only the page also has their tables."""
     styles = {BROKEN: "fail", SLOWER: "fail", INVALID: "invalid", FASTER: "pass"}
     styles |= dict.fromkeys((SKIPPED, UNKNOWN), "not judged")
@@ -226,8 +229,9 @@ def _sizes(sizes: Sequence[SizeOutcome], threshold: float) -> Section:
         for size in sizes
         if size.changes
     ]
-    tail_tolerance = TOLERANCE_FACTOR * max(threshold, TAIL_TOLERANCE)
-    tolerances = map(number, (TOLERANCE_FACTOR * threshold, WRITE_FACTOR * threshold, tail_tolerance))
+    general = threshold.general
+    tail_tolerance = TOLERANCE_FACTOR * max(general, TAIL_TOLERANCE)
+    tolerances = map(number, (TOLERANCE_FACTOR * general, WRITE_FACTOR * general, tail_tolerance))
     items = [Note(size_report.sentence(size), styles.get(size.verdict, "")) for size in sizes]
     return Section("sizes", "Large clusters", items=items, footnote=LARGE.format(*tolerances), details=details)
 
@@ -236,14 +240,18 @@ def _deserves_row(change: Change, changes: Sequence[Change]) -> bool:
     """Return whether a change gets a row: if it matters to the verdict, or if it is a decided median."""
     if total := next((other for other in changes if other.measure.id == change.measure.part_of), None):
         return total.verdict in (SLOWER, FASTER)
+    if change.accepted:
+        return True
     if change.verdict == UNKNOWN:
         return change.measure.primary or is_likely_loss(change) or (change.looks_worse and not change.measure.tail)
     return change.verdict != NO_CHANGE or not change.measure.tail
 
 
-def _measurements(shown: Sequence[Change], hidden: Sequence[Change], threshold: float) -> Section:
+def _measurements(shown: Sequence[Change], hidden: Sequence[Change], threshold: Threshold) -> Section:
     """Return the table of ``shown``. Only the page also has a table of ``hidden``."""
-    method = METHOD.format(number(threshold), number(max(threshold, TAIL_TOLERANCE)))
+    method = METHOD.format(number(threshold.general), number(max(threshold.general, TAIL_TOLERANCE)))
+    if threshold.named:
+        method += f" The exceptions are in threshold={threshold}."
     if tail_bounds := [change.worst_loss for change in hidden if change.verdict == NO_CHANGE and change.measure.tail]:
         count = pluralize(len(tail_bounds), "more measurement")
         method = f"For {count}, more than {percent_text(max(0.0, *tail_bounds))} % is ruled out. {method}"
@@ -281,6 +289,8 @@ def _function_data(gains: Sequence[Gain], savings: Sequence[Gain]) -> dict[str, 
 
 def verdict_text(change: Change) -> str:
     """Format a change's verdict. Only times and rates are "slower" or "faster"; the rest are "worse" or "better"."""
+    if change.accepted:
+        return "accepted"
     if change.verdict in (SLOWER, FASTER) and not is_speed(change.measure):
         return "worse" if change.verdict == SLOWER else "better"
     if change.verdict == NO_CHANGE:
@@ -309,7 +319,9 @@ def _row(change: Change) -> tuple[str | Note, ...]:
     measure = change.measure
     style = {SLOWER: "fail", FASTER: "pass", NO_CHANGE: "", UNKNOWN: "not judged"}[change.verdict]
     means = (mean_text(change, values) for values in (change.base, change.new))
-    verdict = NO_CHANGE if change.verdict == NO_CHANGE and not change.scale else verdict_text(change)
+    verdict = (
+        NO_CHANGE if change.verdict == NO_CHANGE and not (change.scale or change.accepted) else verdict_text(change)
+    )
     return measure.label, *means, _change_text(change), Note(verdict, style)
 
 

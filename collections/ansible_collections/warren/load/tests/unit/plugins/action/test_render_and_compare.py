@@ -119,7 +119,7 @@ def test_one_run_a_side_never_passes_a_threshold(shown, tmp_path):
 @pytest.mark.parametrize(
     ("action", "args", "said"),
     [
-        (compare, {"threshold": "much"}, "threshold is 'much'"),
+        (compare, {"threshold": "much"}, "threshold has 'much'"),
         (render, {"run": "nope"}, "no results of the run 'nope'"),
         (compare, {"base": "nope"}, "no results of the run 'nope'"),
         (compare, {"base": "latest"}, "base and new are the same run, 20261124-120102-77c0"),

@@ -124,8 +124,27 @@ def test_check_mode_shows_the_plan_and_starts_nothing(playbook, tmp_path, kind, 
 def test_large_rounds_are_planned_unless_the_number_of_runs_is_given(playbook, tmp_path, arguments, has_large_rounds):
     playbook.obstacles = []
     assert playbook.run("ab", **arguments) == INTERRUPTED
-    assert Series.find(tmp_path / "results", "ab", "latest").sizes == (list(_series.SIZES) if has_large_rounds else [])
-    assert any(line.startswith("if those pass") for line in playbook.said) == has_large_rounds
+    series = Series.find(tmp_path / "results", "ab", "latest")
+    assert (series.sizes, series.sized_by) == ((list(_series.SIZES), []) if has_large_rounds else ([], ["runs"]))
+    assert any(line.startswith("then 3 rounds each") for line in playbook.said) == has_large_rounds
+
+
+@pytest.mark.parametrize("side_by_side", [True, False])
+def test_a_misspelt_measurement_is_refused_before_any_run(playbook, tmp_path, side_by_side):
+    playbook.obstacles = [] if side_by_side else playbook.obstacles
+    assert playbook.run("ab", threshold="5,delet-p50:20")["msg"].endswith("did you mean delete-p50?")
+    assert (playbook.jobs, list(tmp_path.iterdir())) == ([], [])
+
+
+@pytest.mark.parametrize("setting", ["objectives_file", "scenario_file"])
+def test_the_threshold_may_name_the_users_own_objectives(playbook, tmp_path, setting):
+    rows = "[{id: my-calls, label: Mine, path: latency.calls, unit: '1', limits: {target: 5}}]"
+    (path := tmp_path / "mine.yml").write_text(
+        rows if setting == "objectives_file" else f"steps: [{{phase: latency}}]\nobjectives: {rows}"
+    )
+    playbook.settings[setting] = str(path)
+    assert playbook.run("ab", check=True, threshold="my-calls:20,api-latency-p50-before:9")["green"]
+    assert playbook.run("ab", check=True, threshold="my-cals:20")["msg"].endswith("did you mean my-calls?")
 
 
 def test_programs_of_different_dialects_get_one_manager_each(playbook, tmp_path):

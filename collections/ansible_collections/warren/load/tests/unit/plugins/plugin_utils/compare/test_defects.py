@@ -14,6 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.records.measurements.d
 from ansible_collections.warren.load.plugins.plugin_utils.compare.reports import two_runs, two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.compare.run_summaries import record
 from ansible_collections.warren.load.plugins.plugin_utils.compare.sets import RunSet
+from ansible_collections.warren.load.plugins.plugin_utils.compare.thresholds import Threshold
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render, report_lines
 from ansible_collections.warren.load.tests.support.documents import document_with
 from ansible_collections.warren.load.tests.support.stored_runs import run
@@ -44,7 +45,7 @@ def side(states, names=("placement",), *, listed=False):
 
 def outcome(base, new):
     """Return the comparison's verdict, and the first defect's verdict and JUnit state."""
-    report = two_sets.report(base, new, 5)
+    report = two_sets.report(base, new, Threshold())
     assert report.green == (report.verdict == "no change")
     assert [case.name for case in report.suite.cases if case.name.startswith("fixed-")] == []
     case = next(case for case in report.suite.cases if case.classname == "warren.load.defects")
@@ -125,8 +126,8 @@ def test_rare_defects_share_one_percent(monkeypatch, names, base, new, verdict):
 
 def test_the_verdict_names_relapses_and_repairs():
     old, repaired = (side(states, ("placement", "heartbeats")) for states in ("SSS", "AAA"))
-    assert two_sets.report(repaired, old, 5).sentence.startswith("The defect placement is back.")
-    report = two_sets.report(old, repaired, 5)
+    assert two_sets.report(repaired, old, Threshold()).sentence.startswith("The defect placement is back.")
+    report = two_sets.report(old, repaired, Threshold())
     assert "placement and heartbeats are repaired" in report.sentence
     assert "warren_load_fixed=placement,heartbeats " in text(report)
 

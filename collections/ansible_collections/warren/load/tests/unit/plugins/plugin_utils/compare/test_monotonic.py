@@ -21,6 +21,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.compare import gate, s
 from ansible_collections.warren.load.plugins.plugin_utils.compare.compared_measures import CATALOG
 from ansible_collections.warren.load.plugins.plugin_utils.compare.reports import two_runs, two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.compare.sets import RunSet
+from ansible_collections.warren.load.plugins.plugin_utils.compare.thresholds import Threshold
 from ansible_collections.warren.load.tests.support.decisions import objective
 from ansible_collections.warren.load.tests.support.documents import document_with
 
@@ -63,11 +64,11 @@ class Comparison:
 
     def size(self):
         rounds = sizes.SizeRounds("nodes", "100 nodes", *self.sides(), RunSet(), Path("traces"), has_all=True)
-        return sizes.judge(rounds, gate.THRESHOLD)
+        return sizes.judge(rounds, Threshold())
 
     @property
     def green(self):
-        return (self.size() if self.kind == "large" else gate.decide(*self.sides(), gate.THRESHOLD)).green
+        return (self.size() if self.kind == "large" else gate.decide(*self.sides(), Threshold())).green
 
 
 def scale(run, path, factor):
@@ -157,7 +158,7 @@ def test_a_size_names_the_evidence_that_it_lacks():
     for run in (*small.base, *small.new):
         run["run"]["profiling"] = None
     sides = (RunSet(list(map(document_with, runs)), [Path("runs")] * len(runs)) for runs in (small.base, small.new))
-    report = two_sets.report(*sides, gate.THRESHOLD, sizes=[large.size()])
+    report = two_sets.report(*sides, Threshold(), sizes=[large.size()])
     assert report.verdict == "invalid"
     assert report.sentence.startswith("With 100 nodes, new runs lack values that the base runs have: Manager memory")
 
@@ -168,4 +169,4 @@ def test_two_runs_show_a_repair_only_if_the_new_one_passes(verdict):
     objective(base, "wrong-replies")["verdict"] = "fail"
     objective(new, "wrong-replies")["verdict"] = verdict
     assert any(row.style == "pass" for row in two_runs.compare(base, new).rows) == (verdict == "pass")
-    assert not gate.decide(RunSet([base]), RunSet([new]), gate.THRESHOLD).green
+    assert not gate.decide(RunSet([base]), RunSet([new]), Threshold()).green

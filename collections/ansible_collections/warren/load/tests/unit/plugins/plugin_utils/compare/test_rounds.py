@@ -12,6 +12,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.compare.reports import two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.compare.sets import RunSet
+from ansible_collections.warren.load.plugins.plugin_utils.compare.thresholds import Threshold
 from ansible_collections.warren.load.tests.support import stored_runs
 from ansible_collections.warren.load.tests.support.documents import document_with
 
@@ -48,7 +49,7 @@ def side(name, factor=1.0, **by_round):
 
 
 def compare(base, new, threshold=5):
-    return two_sets.report(base, new, threshold, same_settings=True)
+    return two_sets.report(base, new, Threshold(threshold), same_settings=True)
 
 
 def outcome(report):

@@ -5,15 +5,18 @@
 
 from __future__ import annotations
 
+import dataclasses
 import functools
 import json
 
 import pytest
 
+from ansible_collections.warren.load.plugins.action import compare as compare_action
 from ansible_collections.warren.load.plugins.action._series import _build_report, _plan
 from ansible_collections.warren.load.plugins.plugin_utils.compare import sets
 from ansible_collections.warren.load.plugins.plugin_utils.compare.history.folder import read_runs
 from ansible_collections.warren.load.plugins.plugin_utils.compare.reports import set_report
+from ansible_collections.warren.load.plugins.plugin_utils.compare.thresholds import Threshold, parse
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.series import record
@@ -22,6 +25,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.series.large_rounds im
 from ansible_collections.warren.load.plugins.plugin_utils.series.side_by_side import has_pending_rounds
 from ansible_collections.warren.load.tests.support.documents import document_with
 from ansible_collections.warren.load.tests.support.rounds import Comparison, replayed
+from ansible_collections.warren.load.tests.unit.plugins.action.conftest import make_action
 
 pytestmark = pytest.mark.slow
 
@@ -73,9 +77,13 @@ def compare(tmp_path):
     return make
 
 
-def finish(comparison):
-    stopped = comparison.run()
-    return _build_report(comparison.series, 5.0, stopped)
+def finish(comparison, threshold=None):
+    stopped = comparison.run(threshold)
+    return _build_report(comparison.series, threshold or Threshold(), stopped)
+
+
+def printed(report):
+    return " ".join(render(set_report.summary(report, "")).split())
 
 
 def rounds_of(comparison):
@@ -95,6 +103,17 @@ def slower(factor):
         sides["new"]["records"]["latency"]["measurements"]["response_time"]["p50"]["value"] *= factor
 
     return change
+
+
+def slower_deletes(factor):
+    def change(sides):
+        sides["new"]["records"]["settle"]["measurements"]["delete_time"]["p50"]["value"] *= factor
+
+    return change
+
+
+def both(first, second):
+    return lambda sides: (first(sides), second(sides))
 
 
 def breaks(name, *, crash=False):
@@ -157,7 +176,7 @@ def test_a_size_is_red_only_if_a_loss_is_large_and_certain(compare, factors, lin
 def test_an_unproven_loss_gets_two_more_rounds(compare, factors, count, green):
     comparison = compare(services=list(map(slower, factors)))
     assert (finish(comparison).green, rounds_of(comparison).count("services")) == (green, count)
-    assert not has_pending_rounds(comparison.series, 5.0)
+    assert not has_pending_rounds(comparison.series, Threshold())
 
 
 def test_a_large_loss_that_stays_undecided_is_red(compare):
@@ -182,7 +201,7 @@ def test_undecided_small_rounds_get_more_once(compare, monkeypatch, factors, giv
     comparison = compare((), small=list(map(slower, factors)))
     comparison.series.min_rounds, comparison.series.given_runs = 4, given
     assert (finish(comparison).verdict, len(comparison.specs)) == (verdict, count)
-    assert not has_pending_rounds(record.Series.find(comparison.series.folder.parent, "ab", "latest"), 5.0)
+    assert not has_pending_rounds(record.Series.find(comparison.series.folder.parent, "ab", "latest"), Threshold())
 
 
 @pytest.mark.parametrize(("factor", "green"), [(1.4, True), (1.6, False)])
@@ -193,10 +212,89 @@ def test_writes_have_a_wider_tolerance(compare, factor, green):
     assert finish(compare(services=[change])).green == green
 
 
-def test_red_small_rounds_end_the_comparison(compare):
-    comparison = compare(small=[slower(1.5)])
+@pytest.mark.parametrize(("factors", "verdict"), [([1.5], "slower"), ([0.3, 3], "not enough runs")])
+def test_red_small_rounds_are_followed_by_large_ones_whose_gains_are_shown(compare, factors, verdict):
+    report = finish(compare(small=list(map(slower, factors)), services=[slower(0.5)]))
+    assert (report.verdict, report.summary["sizes"][0]["verdict"]) == (verdict, "faster")
+    assert report.sentence.endswith(". Better: With 1000 services, API latency p50 fell by 50 %.")
+    assert "did not run" not in printed(report)
+
+
+def test_a_size_shows_its_gain_beside_its_loss(compare):
+    report = finish(compare(services=[both(slower(0.5), slower_deletes(2))]))
+    assert report.verdict == "slower"
+    assert "✗ With 1000 services, Delete p50 is 2.0 times as high" in printed(report)
+    assert "✓ With 1000 services, API latency p50 fell by 50 %" in printed(report)
+
+
+def test_a_failure_in_a_large_cluster_outranks_a_loss_in_a_small_one(compare):
+    report = finish(compare(small=[slower(1.5)], services=[same, breaks("new", crash=True)]))
+    assert (report.verdict, "passing_threshold" in report.summary) == ("fails", False)
+
+
+def test_a_broken_build_gets_no_large_rounds_and_the_summary_says_so(compare):
+    comparison = compare(small=[same, breaks("new", crash=True), same])
     report = finish(comparison)
-    assert (rounds_of(comparison), report.verdict, "sizes" in report.summary) == (["small"] * SMALL, "slower", False)
+    assert (set(rounds_of(comparison)), report.verdict) == ({"small"}, "fails")
+    assert "! The large clusters did not run, because the new program fails in the small ones." in printed(report)
+    assert not has_pending_rounds(comparison.series, Threshold())
+
+
+@pytest.mark.parametrize(
+    ("fields", "reason"),
+    [
+        ({"sized_by": ["runs", "warren_load_services"]}, "you gave runs and warren_load_services"),
+        ({"method": "sequential", "reason": "it is so"}, "they need the programs to run side by side, and it is so"),
+        ({"sizes": ["nodes"]}, "the comparison stopped before them"),
+        ({}, "the comparison was started without them"),
+    ],
+)
+def test_the_summary_says_why_large_clusters_did_not_run(compare, fields, reason):
+    series = dataclasses.replace(compare(()).series, **fields)
+    series.save()
+    report = _build_report(record.Series.find(series.folder.parent, "ab", "latest"), Threshold(), "It stopped.")
+    assert f"! The large clusters did not run, because {reason}." in printed(report)
+
+
+@pytest.mark.parametrize(
+    ("small", "large", "offer"),
+    [
+        ([slower_deletes(1.31)], [slower(0.5)], "delete-p50:47"),
+        ([same], [slower(2)], "api-latency-p50:110"),
+        (
+            [both(slower_deletes(1.31), slower(factor)) for factor in (0.99, 1.01)],
+            [same],
+            "delete-p50:47,api-latency-p50:23",
+        ),
+        (
+            [same],
+            [both(slower_deletes(2), slower(factor)) for factor in (1, 3, 1, 2, 2)],
+            "delete-p50:110,api-latency-p50:97",
+        ),
+    ],
+    ids=["small loss", "large loss", "beside an undecided small one", "beside an undecided large one"],
+)
+def test_the_printed_threshold_passes_without_another_round(compare, monkeypatch, small, large, offer):
+    monkeypatch.setattr(record, "MAX_ROUNDS", 20)
+    monkeypatch.setattr(record, "ROUNDS_BUDGET", 0)
+    comparison = compare(small=small, services=large)
+    red, played = finish(comparison), len(comparison.specs)
+    assert (red.verdict, red.summary["passing_threshold"]) == ("slower", offer)
+    assert f" threshold={offer} " in printed(red)
+
+    comparison.series, threshold = record.Series.find(comparison.series.folder.parent, "ab", "latest"), parse(offer)
+    threshold.check_names()
+    assert not has_pending_rounds(comparison.series, threshold)
+    green = finish(comparison, threshold)
+    assert (green.green, len(comparison.specs)) == (True, played)
+    assert "The threshold accepts a loss in " in green.sentence
+    assert not any(case.state == "failure" for case in green.suite.cases)
+    stored = {"results_dir": str(comparison.series.folder), "base": "base", "new": "new", "threshold": offer}
+    assert make_action(compare_action, stored).run(task_vars={})["green"]
+
+
+def test_a_tolerance_for_something_that_was_not_compared_is_mentioned(compare):
+    assert "! The threshold names highest-rate, on which" in printed(finish(compare(()), parse("highest-rate:2")))
 
 
 def test_a_size_that_the_base_cannot_carry_is_skipped_and_named(compare):
@@ -224,8 +322,8 @@ def test_a_failure_counts_if_only_the_new_program_has_it(compare, new, control, 
     report = finish(comparison)
     assert (rounds_of(comparison)[SMALL:], report.summary["sizes"][0]["verdict"]) == (played, verdict)
     assert (report.verdict, report.green) == (("fails", False) if verdict == "fails" else ("no change", True))
-    assert " ".join(render(set_report.summary(report, "")).split()).partition("Verdict:")[0].count("timed out") == 1
-    assert not has_pending_rounds(comparison.series, 5.0)
+    assert printed(report).partition("Verdict:")[0].count("timed out") == 1
+    assert not has_pending_rounds(comparison.series, Threshold())
 
 
 def test_an_interrupted_size_is_no_pass_and_resumes(compare):
@@ -236,7 +334,7 @@ def test_an_interrupted_size_is_no_pass_and_resumes(compare):
     assert report.sentence.endswith(f"resume={comparison.series.folder.name}.")
     assert lines(report) == ["With 1000 services, nothing was compared, because the rounds did not finish."]
     comparison.series = record.Series.find(comparison.series.folder.parent, "ab", "latest")
-    assert has_pending_rounds(comparison.series, 5.0)
+    assert has_pending_rounds(comparison.series, Threshold())
     assert finish(comparison).green
     assert rounds_of(comparison)[SMALL:] == ["services"] * 4
 

@@ -6,18 +6,22 @@
 from __future__ import annotations
 
 import asyncio
+import json
 import os
 import signal
+from collections import Counter
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.generator.side_by_side import round_load
+from ansible_collections.warren.load.plugins.module_utils.generator.side_by_side import round_load, trace
 from ansible_collections.warren.load.plugins.module_utils.generator.side_by_side.side import Side
 from ansible_collections.warren.load.plugins.plugin_utils.compare import sizes
 from ansible_collections.warren.load.plugins.plugin_utils.compare.compared_measures import readings
 from ansible_collections.warren.load.plugins.plugin_utils.compare.reports import two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.compare.sets import RunSet, abort_reason
+from ansible_collections.warren.load.plugins.plugin_utils.compare.thresholds import Threshold
 from ansible_collections.warren.load.plugins.plugin_utils.report import banner
+from ansible_collections.warren.load.plugins.plugin_utils.series.round_runner import RoundBatch
 from ansible_collections.warren.load.plugins.plugin_utils.series.sides import RoundLoad
 from ansible_collections.warren.load.tests.support import panics
 from ansible_collections.warren.load.tests.support.rounds import QUICK, Comparison, on_loopback
@@ -63,6 +67,21 @@ def test_a_large_round_times_only_its_last_writes_and_needs_no_container(tmp_pat
     assert measured["latency"]["calls"] - measured["cost"]["cpu_per_call"]["n"] == 25
 
 
+def test_creates_and_deletes_are_traced_apart_and_in_a_half_full_cluster(tmp_path, monkeypatch):
+    for name in ("SECONDS", "CHURN_SECONDS"):
+        monkeypatch.setattr(trace, name, 0.2)
+    sides = {}
+    comparison = compare(tmp_path, lambda _phase, running: sides.update(running))
+    (comparison.series.folder / "logs").mkdir()
+    comparison.rounds.trace(RoundBatch(comparison.series, comparison.rounds.load), ["DeleteService", "GetService"])
+    folder = comparison.series.folder / "traces/new"
+    reads, cycles = (json.loads((folder / f"{name}.json").read_bytes())["calls"] for name in ("trace", "trace-churn"))
+    counts = Counter(sides["new"].methods)
+    assert cycles > 0
+    assert (counts["GetService"] >= reads > 0, counts["CreateService"]) == (True, 4 + cycles)
+    assert counts["DeleteService"] == 2 + cycles
+
+
 def test_a_manager_that_dies_breaks_the_round_off_and_only_its_side_gets_results(tmp_path):
     def kill(phase, sides):
         if phase == "latency":
@@ -99,8 +118,11 @@ def test_one_other_crash_is_shown_with_its_stack_and_blamed_on_its_side(tmp_path
 
     (document,) = Comparison(tmp_path, answer, **QUICK).play().values()
     sides = {"base": RunSet(), "new": RunSet(), name: RunSet(errors=["broke off"], broken=[document])}
-    size = sizes.judge(sizes.SizeRounds("nodes", "100 nodes", *sides.values(), RunSet(), tmp_path, False), 5)
-    small, large = two_sets.report(*sides.values(), 5), two_sets.report(RunSet(), RunSet(), 5, sizes=[size])
+    size = sizes.judge(sizes.SizeRounds("nodes", "100 nodes", *sides.values(), RunSet(), tmp_path, False), Threshold())
+    small, large = (
+        two_sets.report(*sides.values(), Threshold()),
+        two_sets.report(RunSet(), RunSet(), Threshold(), sizes=[size]),
+    )
     assert [small.verdict == "fails", size.verdict == "fails"] == [name == "new"] * 2
     for report in (small, large):
         assert any(panics.FRAME in "".join(problem.stack) for problem in report.problems) == (name == "new")

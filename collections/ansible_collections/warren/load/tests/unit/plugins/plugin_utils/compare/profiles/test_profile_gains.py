@@ -23,6 +23,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.compare.profiles.profi
 )
 from ansible_collections.warren.load.plugins.plugin_utils.compare.reports import size_report
 from ansible_collections.warren.load.plugins.plugin_utils.compare.sets import RunSet
+from ansible_collections.warren.load.plugins.plugin_utils.compare.thresholds import Threshold
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.pprof.profile import (
     Frame,
     Location,
@@ -224,12 +225,14 @@ def test_a_large_size_names_the_function_from_three_rounds(runs, tmp_path):
         for at, document in enumerate(documents):
             document["measurements"] = {"latency": {"turns": {"round": str(at)}}, "cost": {"manager_cpu": cpu}}
         sides.append(RunSet(list(map(document_with, documents)), runs(name, program)[:3]))
-    outcome = sizes.judge(sizes.SizeRounds("nodes", "100 nodes", *sides, RunSet(), tmp_path, has_all=True), 5.0)
+    outcome = sizes.judge(sizes.SizeRounds("nodes", "100 nodes", *sides, RunSet(), tmp_path, has_all=True), Threshold())
     assert (
         size_report.sentence(outcome)
         == "With 100 nodes, Manager CPU rose by 100 %, in scheduler.(*Scheduler).schedule."
     )
-    outcome = sizes.judge(sizes.SizeRounds("nodes", "100 nodes", *sides[::-1], RunSet(), tmp_path, has_all=True), 5.0)
+    outcome = sizes.judge(
+        sizes.SizeRounds("nodes", "100 nodes", *sides[::-1], RunSet(), tmp_path, has_all=True), Threshold()
+    )
     assert (
         size_report.sentence(outcome) == "With 100 nodes, Manager CPU fell by 50 %, in scheduler.(*Scheduler).schedule."
     )
@@ -250,7 +253,7 @@ def test_a_large_size_does_not_blame_a_long_wait_on_a_little_background_work(run
                 "latency": {"turns": {"round": str(at), "methods": {"Heartbeat": {"p99": p99}}}}
             }
         sides.append(RunSet(list(map(document_with, documents)), runs(name, program)[:3]))
-    outcome = sizes.judge(sizes.SizeRounds("nodes", "100 nodes", *sides, RunSet(), tmp_path, has_all=True), 5.0)
+    outcome = sizes.judge(sizes.SizeRounds("nodes", "100 nodes", *sides, RunSet(), tmp_path, has_all=True), Threshold())
     assert size_report.sentence(outcome) == "With 100 nodes, Heartbeat p99 is 7.0 times as high."
     assert outcome.gains == []
 

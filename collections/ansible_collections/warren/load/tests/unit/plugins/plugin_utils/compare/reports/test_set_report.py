@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.compare import crashes
 from ansible_collections.warren.load.plugins.plugin_utils.compare.changes import UNKNOWN, Change, compute_changes
 from ansible_collections.warren.load.plugins.plugin_utils.compare.compared_measures import SEND_LAG, readings
 from ansible_collections.warren.load.plugins.plugin_utils.compare.conditions import conditions, differences
-from ansible_collections.warren.load.plugins.plugin_utils.compare.gate import conclude, parse_threshold
+from ansible_collections.warren.load.plugins.plugin_utils.compare.gate import conclude
 from ansible_collections.warren.load.plugins.plugin_utils.compare.profiles.profile_gains import Gain, Gains
 from ansible_collections.warren.load.plugins.plugin_utils.compare.reports import (
     change_text,
@@ -29,6 +29,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.compare.reports import
     two_sets,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.compare.sets import RunSet, find_set, read_set
+from ansible_collections.warren.load.plugins.plugin_utils.compare.thresholds import Threshold
 from ansible_collections.warren.load.plugins.plugin_utils.display.columns import width
 from ansible_collections.warren.load.plugins.plugin_utils.measure.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render, report_lines
@@ -76,7 +77,7 @@ def fail(documents, name):
     ],
 )
 def test_verdicts(measure, values, factor, threshold, verdict, green):
-    found = compute_changes({measure: values}, {measure: times(values, factor)}, threshold)
+    found = compute_changes({measure: values}, {measure: times(values, factor)}, Threshold(threshold))
     assert conclude(found)[:2] == (verdict, green)
 
 
@@ -90,7 +91,9 @@ def test_verdicts(measure, values, factor, threshold, verdict, green):
     ],
 )
 def test_an_undecided_measurement_beside_a_decided_one(noisy, factor, expected):
-    found = compute_changes({LATENCY: STEADY, noisy: NOISY}, {LATENCY: STEADY, noisy: times(NOISY, factor)}, 5)
+    found = compute_changes(
+        {LATENCY: STEADY, noisy: NOISY}, {LATENCY: STEADY, noisy: times(NOISY, factor)}, Threshold()
+    )
     assert conclude(found)[:2] == expected
 
 
@@ -107,7 +110,7 @@ def test_many_measurements_raise_no_more_false_alarms():
         base, new = (
             {measure: [chance.lognormvariate(0, 0.01) for _each in range(6)] for measure in measures} for _each in "ab"
         )
-        alarms += any(change.verdict in ("slower", "faster") for change in compute_changes(base, new, 5))
+        alarms += any(change.verdict in ("slower", "faster") for change in compute_changes(base, new, Threshold()))
     assert alarms == 0
 
 
@@ -116,9 +119,11 @@ def test_the_suggested_runs_mostly_decide():
     decided = []
     for _trial in range(100):
         base, new = ([chance.lognormvariate(0, 0.08) for _each in range(6)] for _each in "ab")
-        if more := compute_changes({LATENCY: base}, {LATENCY: new}, 5)[0].more_runs:
+        if more := compute_changes({LATENCY: base}, {LATENCY: new}, Threshold())[0].more_runs:
             base, new = (side + [chance.lognormvariate(0, 0.08) for _each in range(more)] for side in (base, new))
-            decided.append(compute_changes({LATENCY: base}, {LATENCY: new}, 5)[0].verdict != "not enough runs")
+            decided.append(
+                compute_changes({LATENCY: base}, {LATENCY: new}, Threshold())[0].verdict != "not enough runs"
+            )
     assert len(decided) > 70
     assert sum(decided) > len(decided) / 2
 
@@ -140,7 +145,7 @@ def test_a_faster_program_fails_if_only_it_misses_an_objective(name, in_base, in
     base, new = sides(0.5)
     fail(base.documents[:in_base], name)
     fail(new.documents[:in_new], name)
-    report = two_sets.report(base, new, 5)
+    report = two_sets.report(base, new, Threshold())
     assert (report.verdict, report.green) == (verdict, verdict == "faster")
     assert any(note.startswith("Objectives that failed in new runs") for note in report.summary["notes"])
 
@@ -149,7 +154,7 @@ def test_a_faster_program_fails_if_only_it_misses_an_objective(name, in_base, in
 def test_errors_of_the_new_program(errors, verdict):
     base, new = sides()
     new.errors = ["the manager died"] * errors
-    report = two_sets.report(base, new, 5)
+    report = two_sets.report(base, new, Threshold())
     assert report.verdict == verdict
     assert "the manager died" in " ".join(report.summary["notes"])
 
@@ -157,20 +162,20 @@ def test_errors_of_the_new_program(errors, verdict):
 def test_unlike_runs_cannot_be_compared_unless_the_program_made_them_so():
     base, new = sides()
     new.documents[3]["run"]["dialect"] = "tasks"
-    report = two_sets.report(base, new, 5)
+    report = two_sets.report(base, new, Threshold())
     assert (report.verdict, report.green, report.summary["notes"][0]) == (
         "error",
         False,
         "Not the same dialect: containers, now tasks.",
     )
-    assert two_sets.report(base, new, 5, same_settings=True).verdict == "no change"
+    assert two_sets.report(base, new, Threshold(), same_settings=True).verdict == "no change"
 
 
 def test_runs_from_different_times_are_marked():
     base, new = sides()
-    assert two_sets.APART not in two_sets.report(base, new, 5).summary["notes"]
+    assert two_sets.APART not in two_sets.report(base, new, Threshold()).summary["notes"]
     base, new = RunSet(base.documents[:2], base.folders[:2]), RunSet(new.documents[3:], new.folders[3:])
-    assert two_sets.APART in two_sets.report(base, new, 5).summary["notes"]
+    assert two_sets.APART in two_sets.report(base, new, Threshold()).summary["notes"]
 
 
 def test_every_setting_that_differs_is_named_once():
@@ -215,10 +220,10 @@ def test_an_edit_during_a_series_is_an_error(edited):
     base, new = sides()
     for document in (*base.documents, *new.documents):
         document["run"] |= {"settings": {"seed": document["run"]["id"]}, "digests": {"scenario_file": "aa"}}
-    assert two_sets.report(base, new, 5, same_settings=True).verdict == "no change"
+    assert two_sets.report(base, new, Threshold(), same_settings=True).verdict == "no change"
     assert one_set.report(new).verdict == "pass"
     new.documents[-1]["run"] |= edited
-    for report in (two_sets.report(base, new, 5, same_settings=True), one_set.report(new)):
+    for report in (two_sets.report(base, new, Threshold(), same_settings=True), one_set.report(new)):
         assert (report.verdict, report.green) == ("error", False)
         assert "changed between the runs" in report.sentence
 
@@ -228,7 +233,7 @@ def test_a_required_objective_without_a_value_is_named():
     objective(new.documents[0], "lookups", None, "ms", required=True, verdict="not judged", limits={})
     assert (
         "Required objectives that were not judged in some new runs: lookups."
-        in two_sets.report(base, new, 5).summary["notes"]
+        in two_sets.report(base, new, Threshold()).summary["notes"]
     )
 
 
@@ -265,18 +270,8 @@ def test_naming_sets(tmp_path):
         named(f"{ids[0]},other")
 
 
-@pytest.mark.parametrize("given", ["0.05", "-5", "five", "nan", "5 ms", True])
-def test_a_wrong_threshold(given):
-    with pytest.raises(ResultsError, match=r"^threshold is .*such as 5 for 5 %\.$"):
-        parse_threshold(given)
-
-
-def test_a_threshold_as_people_write_it():
-    assert [parse_threshold(given) for given in (None, "", 10, "7.5", "10%", " 10 % ")] == [5, 5, 10, 7.5, 10, 10]
-
-
 def test_all_formats_say_the_same(tmp_path):
-    report = two_sets.report(*sides(1.5), 5)
+    report = two_sets.report(*sides(1.5), Threshold())
     set_report.write_all(report, tmp_path)
     for name in ("report.txt", "report.md", "report.html", "junit.xml", "summary.json"):
         text = " ".join(html.unescape((tmp_path / name).read_text(encoding="utf-8")).replace("\\", "").split())
@@ -298,7 +293,7 @@ def test_any_number_of_runs_and_any_text(tmp_path, count):
     for document in new.documents:
         document["environment"]["program"]["version"] = HOSTILE
         objective(document, "own", 1, "s", label=HOSTILE, verdict="pass", limits={}, sentence=HOSTILE)
-    report = two_sets.report(base, new, 5)
+    report = two_sets.report(base, new, Threshold())
     set_report.write_all(report, tmp_path)
     assert not report.green
     assert max(map(width, render(report_lines(report) + set_report.summary(report, "")).splitlines())) <= 80
@@ -312,7 +307,7 @@ def test_any_number_of_runs_and_any_text(tmp_path, count):
 def test_runs_of_every_release(tmp_path, release):
     path = UNPACKED / release / "results/results.json"
     runs = RunSet([load(path)] * 2, [path.parent] * 2)
-    for report in (two_sets.report(runs, runs, 5), one_set.report(runs)):
+    for report in (two_sets.report(runs, runs, Threshold()), one_set.report(runs)):
         set_report.write_all(report, tmp_path)
         assert report.green
         assert report.sections[0].tables[0].rows[0][0] == "API latency p50"
@@ -339,7 +334,7 @@ def test_repeated_runs_give_an_interval_and_the_worst_verdict():
 def test_functions_that_cost_more_are_in_every_report_and_the_page_links_their_graph(tmp_path, monkeypatch, sentences):
     gains = [Gain("CPU", "managers", "ListServices", sentence, 0.5) for sentence in sentences]
     monkeypatch.setattr(two_sets, "profile_gains", lambda *_sides, heap: Gains(gains, {"cpu-change.html": "graph"}, []))
-    set_report.write_all(two_sets.report(*sides(), 5), tmp_path)
+    set_report.write_all(two_sets.report(*sides(), Threshold()), tmp_path)
     for name in ("report.txt", "report.md", "report.html"):
         assert "".join(sentences or two_sets.NO_GAIN) in (tmp_path / name).read_text(encoding="utf-8")
     assert '<a href="cpu-change.html">' in (tmp_path / "report.html").read_text(encoding="utf-8")
@@ -350,7 +345,7 @@ def test_functions_that_cost_more_are_in_every_report_and_the_page_links_their_g
 def test_a_cheaper_function_is_named_only_if_a_measurement_got_better(monkeypatch, factor, named):
     saving = Gain("CPU", "managers", "List", "List uses less CPU.", 0.5)
     monkeypatch.setattr(two_sets, "profile_gains", lambda *_sides, heap: Gains([], {}, [], [saving]))
-    report = two_sets.report(*sides(factor), 5)
+    report = two_sets.report(*sides(factor), Threshold())
     assert (saving.sentence in render(report_lines(report, ""))) == named
     assert (report.summary["functions"], len(report.summary["cheaper_functions"])) == ([], named)
 
@@ -359,7 +354,7 @@ def test_a_cheaper_function_is_named_only_if_a_measurement_got_better(monkeypatc
 def test_a_loss_is_blamed_only_on_a_function_that_accounts_for_it(monkeypatch, ms_per_call, named):
     gain = Gain("CPU", "managers", "List", "List uses more CPU.", 0.5, "ListServices", ms_per_call=ms_per_call)
     monkeypatch.setattr(two_sets, "profile_gains", lambda *_sides, heap: Gains([gain], {"cpu.html": ""}, []))
-    (problem,) = two_sets.report(*sides(1.5), 5).problems
+    (problem,) = two_sets.report(*sides(1.5), Threshold()).problems
     assert problem.brief == "API latency p50 rose by 50 %" + ", in List" * named
     assert problem.evidence[0] == (gain.sentence if named else change_text.NO_CAUSE.reason)
     assert not problem.advice
@@ -371,8 +366,8 @@ def test_without_a_series_to_resume_there_is_no_next_step():
 
 
 def test_an_undecided_series_says_how_to_add_runs():
-    assert "-e resume=ab-1 " in two_sets.report(*sides(count=1), 5, series="ab-1").problems[0].advice
-    assert not two_sets.report(*sides(), 5, series="ab-1").problems
+    assert "-e resume=ab-1 " in two_sets.report(*sides(count=1), Threshold(), series="ab-1").problems[0].advice
+    assert not two_sets.report(*sides(), Threshold(), series="ab-1").problems
 
 
 def entry(document, name):
@@ -384,12 +379,12 @@ def compared(name, before, after, **fields):
     base, new = sides()
     for document, value in zip(base.documents + new.documents, before + after, strict=True):
         objective(document, name, value, "1", **{"verdict": "pass", "limits": {}, "limit": 100} | fields)
-    return two_sets.report(base, new, 5)
+    return two_sets.report(base, new, Threshold())
 
 
 def test_a_change_follows_from_the_values_beside_it():
     base, new = {LATENCY: NOISY, SEND_LAG: NOISY}, {LATENCY: times(NOISY, 0.78), SEND_LAG: times(NOISY, 0.7)}
-    assert [change.percent for change in compute_changes(base, new, 5)] == [pytest.approx(-22)]
+    assert [change.percent for change in compute_changes(base, new, Threshold())] == [pytest.approx(-22)]
 
 
 SLOPES = [0.5, -0.4, 0.1, -0.2, 0.3]
@@ -441,7 +436,7 @@ def test_new_runs_that_are_all_invalid_do_not_pass():
     base, new = sides()
     for document in new.documents:
         document["judgement"] |= {"verdict": "invalid", "green": False}
-    assert two_sets.report(base, new, 5).sentence.startswith("The load test did not pass in 5 of 5 new runs")
+    assert two_sets.report(base, new, Threshold()).sentence.startswith("The load test did not pass in 5 of 5 new runs")
 
 
 @pytest.mark.parametrize(("count", "verdict"), [(2, "no change"), (3, "invalid")])
@@ -449,7 +444,7 @@ def test_mostly_invalid_runs_are_no_evidence(count, verdict):
     base, new = sides()
     for document in (*base.documents[:count], *new.documents[:count]):
         document["judgement"] |= {"verdict": "invalid", "green": False}
-    report = two_sets.report(base, new, 5)
+    report = two_sets.report(base, new, Threshold())
     assert report.verdict == verdict
     assert report.sentence.startswith("Most base and new runs were invalid") == (not report.green)
 
@@ -462,7 +457,7 @@ def test_a_run_that_broke_off_names_its_cause_and_keeps_its_verdicts(tmp_path):
     assert broken.errors == ["in the phase cluster, it is not a Warren program"]
     base, new = sides()
     base.errors = broken.errors
-    assert two_sets.report(base, new + broken, 5).verdict == "fails"
+    assert two_sets.report(base, new + broken, Threshold()).verdict == "fails"
 
 
 def test_an_objective_that_also_fails_without_the_error_is_a_problem_of_its_own():
@@ -470,17 +465,19 @@ def test_an_objective_that_also_fails_without_the_error_is_a_problem_of_its_own(
     new.broken = [run(20, phases=[{"name": "create", "status": "failed", "error": "full"}])]
     new.errors = ["full"]
     fail(new.broken, "failed-creations")
-    assert [problem.cause for problem in two_sets.report(base, new, 5).problems] == ["in the phase create, full"]
+    assert [problem.cause for problem in two_sets.report(base, new, Threshold()).problems] == [
+        "in the phase create, full"
+    ]
     fail(new.documents, "failed-creations")
-    assert "failed in 6 of 6 new runs" in two_sets.report(base, new, 5).sentence
+    assert "failed in 6 of 6 new runs" in two_sets.report(base, new, Threshold()).sentence
 
 
 def test_a_green_verdict_says_that_hollow_workers_ran_no_worker_code():
     base, new = sides()
-    assert two_sets.report(base, new, 5).sentence.endswith(two_sets.HOLLOW)
+    assert two_sets.report(base, new, Threshold()).sentence.endswith(two_sets.HOLLOW)
     for document in (*base.documents, *new.documents):
         document["run"]["marks"] = []
-    assert "hollow" not in str(two_sets.report(base, new, 5).summary)
+    assert "hollow" not in str(two_sets.report(base, new, Threshold()).summary)
 
 
 @pytest.mark.parametrize(
@@ -556,7 +553,7 @@ def test_a_gain_without_profiles_says_how_to_explain_it():
     base, new = sides(0.5)
     for document in (*base.documents, *new.documents):
         document["run"]["profiling"] = False
-    notes = two_sets.report(base, new, 5).summary["notes"]
+    notes = two_sets.report(base, new, Threshold()).summary["notes"]
     assert "To see which functions cost less, run both programs with -e profile=true." in notes
 
 
@@ -574,7 +571,7 @@ def size_rounds(base=None, new=None, has_all=True):
     ],
 )
 def test_a_size_that_was_skipped_says_why(rounds, reason):
-    outcome = sizes.judge(rounds, 5)
+    outcome = sizes.judge(rounds, Threshold())
     assert (outcome.verdict, outcome.green) == ("skipped", True)
     assert list(size_report.doubts(outcome)) == [f"With 1000 services, nothing was compared, because {reason}."]
 
@@ -584,7 +581,9 @@ def test_a_size_fails_if_the_new_program_crashes_at_its_start():
     crash = {"node": "manager-1", "code": 2, "stack": ["panic: no"], "last_lines": [], "known": False}
     document["measurements"]["start_crashes"] = [crash]
     assert (
-        sizes.judge(size_rounds(new=RunSet(errors=["It crashed."], broken=[document_with(document)])), 5).verdict
+        sizes.judge(
+            size_rounds(new=RunSet(errors=["It crashed."], broken=[document_with(document)])), Threshold()
+        ).verdict
         == "fails"
     )
 
