@@ -12,6 +12,7 @@ action_groups:
     - fault_target
     - preflight
     # The modules of the phases, by `make format`
+    - _bare_nodes
     - _delete
     - _replacements
     - _unstartable
@@ -33,6 +34,7 @@ action_groups:
 plugin_routing:
   modules:
     # The action of the phases, by `make format`
+    _bare_nodes: {action_plugin: warren.load._phase}
     _delete: {action_plugin: warren.load._phase}
     _replacements: {action_plugin: warren.load._phase}
     _unstartable: {action_plugin: warren.load._phase}

@@ -157,6 +157,10 @@ options:
     description: How often to start again after Warren's known panic at start-up.
     type: int
     default: 0
+  _provoke_panic:
+    description: First try to provoke that panic, in starts whose data is thrown away.
+    type: bool
+    default: false
 """
 
 EXAMPLES = "\n# Internal.\n"
@@ -167,7 +171,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.node import symptoms
-from ..module_utils.node.processes import identity, start_crash, supervision
+from ..module_utils.node.processes import identity, start_crash, start_trials, supervision
 from ..module_utils.node.state import state_folder
 from ..module_utils.records.measurements.start import StartCrashRow
 
@@ -206,6 +210,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "_peers": {"type": "list", "elements": "str", "default": []},
     "_new_disk": {"type": "bool", "default": False},
     "_panic_retries": {"type": "int", "default": 0},
+    "_provoke_panic": {"type": "bool", "default": False},
 }
 
 
@@ -246,6 +251,7 @@ class _Params(t.TypedDict):
     _peers: list[str]
     _new_disk: bool
     _panic_retries: int
+    _provoke_panic: bool
 
 
 class _Result(t.TypedDict, total=False):
@@ -318,7 +324,10 @@ def start(params: _Params, check_mode: bool, start_counts: start_crash.StartAtte
     if record is not None:
         program.labels |= {name: record.labels[name] for name in params["kept_labels"] if name in record.labels}
         result["stopped"], result["killed"] = supervision.stop(program.pid_file, params["stop_timeout"])
-    record, seconds = supervision.start_retrying(program, params["_panic_retries"], start_counts)
+    retries = params["_panic_retries"]
+    if params["_provoke_panic"]:
+        start_trials.run(program, retries, start_counts)
+    record, seconds = supervision.start_retrying(program, retries, start_counts)
     if program.labels.get("role") == "manager":  # a fault may restart it
         supervision.save_command(program)
     if not (program.confirmed_later and seconds > program.ready_timeout):  # otherwise the ready time is unknown

@@ -114,7 +114,12 @@ REPLY_SIZE = Defect(
     needs=("sandbox",),
 )
 RECONNECT = Defect(
-    "reconnect", "a worker waits ever longer before it reconnects", "slow-reconnects", "hollow", of_worker=True
+    "reconnect",
+    "a worker waits ever longer before it reconnects",
+    "slow-reconnects",
+    "hollow",
+    of_worker=True,
+    needs=("sandbox",),
 )
 FORGOTTEN_CONTAINERS = Defect(
     "forgotten-containers",
@@ -138,17 +143,32 @@ COMMANDS = Defect(
 DATA_FOLDER = Defect(
     "data-folder", "no container starts with a relative data folder", "relative-data-folder", needs=("sandbox",)
 )
-START_PANIC = Defect("start-panic", "the first manager sometimes panics at start-up", "crashes-at-start-up", rare=True)
+START_PANIC = Defect(
+    "start-panic",
+    "the first manager sometimes panics at start-up",
+    "crashes-at-start-up",
+    rare=True,
+    needs=("sandbox",),
+)
 REGISTER_CRASH = Defect(
     "register-crash",
     "a registration without resources crashes the manager",
     "malformed-registrations",
     "simulator",
 )
-MANAGER_JOIN = Defect("manager-join", "no manager can join a cluster with TLS", "one-manager")
+MANAGER_JOIN = Defect(
+    "manager-join", "no manager can join a cluster with TLS", "one-manager", needs=("tls",), covered_by=("leader-loss",)
+)
 MANAGER_RESTART = Defect("manager-restart", "a manager cannot restart on its data", "one-manager")
 MANAGER_OUTAGE = Defect("manager-outage", "a manager marks all workers down after its own outage", "manager-outages")
-FAILOVER = Defect("failover", "workers do not follow a new leader", "leader-changes", "hollow", of_worker=True)
+FAILOVER = Defect(
+    "failover",
+    "workers do not follow a new leader",
+    "leader-changes",
+    "hollow",
+    of_worker=True,
+    needs=("idle machine",),
+)
 
 DEFECTS = {defect.id: defect for defect in list(globals().values()) if isinstance(defect, Defect)}
 OF_THE_SIMULATOR = tuple(name for name, defect in DEFECTS.items() if defect.switch == "simulator")

@@ -21,6 +21,9 @@ METRICS_TICK = 15.0
 HEALTH_CHECK = 30.0  # default interval of container health checks
 MINUTE = 60.0  # the assumed interval, in seconds, of periodic jobs outside Warren, such as cron jobs
 NODE_DOWN_WITHIN = NODE_DOWN_AFTER + RECONCILER_TICK + HEARTBEAT  # maximum seconds until a dead node is marked down
+# To reconnect, a worker waits 1 s, and then 1.6 times as long each time, give or take a fifth. Its eighth wait begins
+# within a minute, and is longer than this.
+LONG_BACK_OFF = 20.0
 CYCLES = 4  # a latency measurement must cover this many cycles of the longest timer
 # The minimum duration of a latency measurement in seconds, by test scale.
 # At the "small" scale, a measurement only needs to cover Warren's metrics refresh timer, so it can be shorter.

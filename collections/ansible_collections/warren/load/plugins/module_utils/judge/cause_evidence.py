@@ -171,6 +171,11 @@ def exited_at_restart(case: CauseCase) -> bool:
     return bool(exited) and case.miss.nodes <= exited
 
 
+def crashed_at_registration(case: CauseCase) -> bool:
+    """Return whether the miss names no other node than the manager that got nodes without resources."""
+    return case.miss.is_on([case.measurements.bare_nodes.manager])
+
+
 def _worker_names(measurements: Measurements) -> set[str]:
     resources = measurements.resources
     return {row.name for row in resources.workers} | {row.name for row in resources.not_found if row.kind == "worker"}

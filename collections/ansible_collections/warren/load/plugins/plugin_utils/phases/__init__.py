@@ -11,6 +11,7 @@ from __future__ import annotations
 from ..results.model import Results
 from .audit_writes import WriteCheck
 from .await_containers import Await
+from .bare_nodes import BareNodes
 from .base import Lines, NoResult, Phase, Span
 from .capacity import Capacity
 from .create import Create
@@ -21,6 +22,7 @@ from .hold import Hold
 from .kill_containers import KillContainers
 from .latency import Latency
 from .probe import OutagePollsPhase
+from .reconnects import Reconnects
 from .recovery import RecoveryPhase
 from .rolling_update import RollingUpdate
 from .scale import Resize
@@ -70,6 +72,8 @@ PHASES: dict[str, Phase] = {
         Faults(),
         RecoveryPhase(),
         WriteCheck(),
+        BareNodes(),
+        Reconnects(),
     )
 }
 PUBLIC_PHASES = {name: phase for name, phase in PHASES.items() if not phase.private}

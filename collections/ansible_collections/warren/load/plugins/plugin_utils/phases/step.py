@@ -76,6 +76,7 @@ class RunOptions(Settings):  # pylint: disable=duplicate-bases
     registry_hosts: list[str]  # where an earlier playbook left the registry of the image archive
     ready_workers: int  # how many the preflight check found; 0 before it has run
     owns_cluster: bool  # whether the run starts the cluster, and removes it when it ends
+    founded_cluster: bool  # whether, besides, its first manager was not left running by an earlier run
     discards_cluster: bool
     from_parent: list[str]  # the variables that a series, and not the user, has given the run
     long_list: bool  # whether the canaries must be enough to show a cap on lists, as in qualify.yml

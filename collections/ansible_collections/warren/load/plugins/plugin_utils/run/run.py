@@ -256,6 +256,7 @@ class Run:
             "real_workers": self.real_workers,
             "ready_workers": len(self.state.preflight.get("workers_ready", ())),
             "owns_cluster": self.owns_cluster,
+            "founded_cluster": self.owns_cluster and bool(self.state.manager_starts.get("attempts")),
             "discards_cluster": self.discards_cluster,
             "from_parent": self.variables.get(FROM_PARENT, []),
             "long_list": bool(self.variables.get("_load_scorecard")),

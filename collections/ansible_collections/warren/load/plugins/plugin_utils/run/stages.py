@@ -15,7 +15,7 @@ from ..results.redaction import collect_secrets
 from . import abort
 from .begin import check, prepare, survey
 from .end import cleanup, conclude, log_keeping
-from .load import capture_requests, faults, generators, kills, own_commands, steps, unstartable, watch
+from .load import capture_requests, faults, generators, kills, own_commands, reconnects, steps, unstartable, watch
 from .nodes import container_trial, firewalls, manager_namespaces, node_starts, sandbox_hosts, start_blame, worker_hosts
 from .reserve import NO_SPACE
 from .run import Run
@@ -146,6 +146,7 @@ STEP_STAGES: dict[str, Callable[[Run, StageHost, Step], Result | None]] = {
     "await_replacements": kills.await_replacements,
     "watch_unstartable": unstartable.watch,
     "run_step_module": steps.run_and_keep,
+    "watch_reconnects": reconnects.watch,
     "finish_task_file": steps.finish_task_file,
     "join_step": steps.join,
 }

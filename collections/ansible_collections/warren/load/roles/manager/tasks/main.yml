@@ -49,6 +49,7 @@
     ready_ports: ["{{ manager_cluster.me.api_address }}"]
     ready_timeout: "{{ _manager_start.ready_timeout }}"
     _panic_retries: "{{ _manager_start.retries }}"
+    _provoke_panic: "{{ manager_cluster['_reproduces'] == 'start-panic' }}"
   register: manager_founded
   when: manager_founds
 

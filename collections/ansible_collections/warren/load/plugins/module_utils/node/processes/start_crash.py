@@ -29,7 +29,11 @@ _NOT_THE_LEADER = re.compile(r"not (the )?leader", re.IGNORECASE)
 _OTHER_STEP = ("\u2713 ", "  - ", "Warning: ")  # how v1.6.0 begins its reports of the earlier steps
 
 
-class StartAttempts(TypedDict):
+class _Trials(TypedDict, total=False):
+    races: int
+
+
+class StartAttempts(_Trials):
     attempts: int
     known_panics: int
 
@@ -41,6 +45,11 @@ def stack(log: str) -> list[str]:
         if parser.needs_more_frames or not parser.lines:
             parser.add(line)
     return parser.lines
+
+
+def awaits_election(log: str) -> bool:
+    """Return whether Raft has started, and its node has not been the leader yet."""
+    return _FOLLOWS in log and _LEADS not in log
 
 
 def is_known_panic(log: str) -> bool:

@@ -14,7 +14,7 @@ import signal
 import socket
 import subprocess
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import asdict, dataclass, field, replace
 
 from ...records.measurements.start import StartCrashRow
@@ -110,11 +110,11 @@ class SupervisedProgram:
         return hashlib.sha256(text.encode()).hexdigest()
 
 
-def start(program: SupervisedProgram) -> tuple[PidRecord, float]:
+def start(program: SupervisedProgram, watch: Callable[[int], None] = lambda _pid: None) -> tuple[PidRecord, float]:
     """Start the program, wait until it is ready, and leave it running in the background.
 
     Returns (process record, startup time in seconds). Raises SupervisionError if the program fails to start, exits, or
-    is not ready in time. In that case, nothing is left running.
+    is not ready in time. In that case, nothing is left running. ``watch`` gets the pid at each poll.
     """
     check_safe_to_delete(program.pid_file, program.wipe, [*program.unused, *program.files])
     validate_readiness_options(program)
@@ -159,7 +159,7 @@ def start(program: SupervisedProgram) -> tuple[PidRecord, float]:
     )
     try:
         _write_record(program.pid_file, record)
-        _await_ready(program, child, began)
+        _await_ready(program, child, began, watch)
         # Faults and measurements use the pid file, and must reach Warren itself, not a script that started it.
         if (node := _unwrapped(record)) != record:
             _write_record(program.pid_file, node)
@@ -204,6 +204,7 @@ def start_retrying(
     program: SupervisedProgram, retries: int, starts: start_crash.StartAttempts
 ) -> tuple[PidRecord, float]:
     """Like start(), but try again up to ``retries`` times after the defect `start-panic`, and count in ``starts``."""
+    last_attempt = starts["attempts"] + retries + 1
     while True:
         try:
             started = _start_on_new_disk(program) if program.new_disk else start(program)
@@ -212,7 +213,7 @@ def start_retrying(
                 raise
             starts["attempts"] += 1
             starts["known_panics"] += error.crash.known
-            if not error.crash.known or starts["attempts"] > retries:
+            if not error.crash.known or starts["attempts"] >= last_attempt:
                 raise
         else:
             starts["attempts"] += 1
@@ -543,7 +544,7 @@ def _write_record(path: str, record: PidRecord) -> None:
     state_folder.write(path, json.dumps(content))
 
 
-def _await_ready(program: SupervisedProgram, child: _Child | _Unit, began: float) -> None:
+def _await_ready(program: SupervisedProgram, child: _Child | _Unit, began: float, watch: Callable[[int], None]) -> None:
     """Wait until the log shows the pattern and every port is open. Raises SupervisionError."""
     pattern = re.compile(program.ready_pattern, re.MULTILINE) if program.ready_pattern else None
     if program.confirmed_later:
@@ -554,10 +555,11 @@ def _await_ready(program: SupervisedProgram, child: _Child | _Unit, began: float
     while True:
         _raise_if_exited(program, child)
         matched = matched or _log_shows(program, pattern)
-        if matched and all(_accepts_connections(port) for port in program.ready_ports):
+        if matched and all(accepts_connections(port) for port in program.ready_ports):
             return
         if time.monotonic() - began > timeout.seconds:
             timeout.extend_or_raise(matched)
+        watch(child.pid)
         time.sleep(POLL)
 
 
@@ -569,7 +571,7 @@ def _watch_for_early_exit(
         _raise_if_exited(program, child)
         matched = _log_shows(program, pattern)
         timed_out = time.monotonic() - began > program.ready_timeout
-        if timed_out or matched or any(_accepts_connections(port) for port in program.ready_ports):
+        if timed_out or matched or any(accepts_connections(port) for port in program.ready_ports):
             return
         time.sleep(POLL)
 
@@ -671,7 +673,7 @@ def _signal(pid: int, number: signal.Signals, group: bool) -> None:
             raise
 
 
-def _accepts_connections(address: str) -> bool:
+def accepts_connections(address: str) -> bool:
     host, _colon, number = address.rpartition(":")
     try:
         with socket.create_connection((host.strip("[]") or "127.0.0.1", int(number)), timeout=0.5):

@@ -377,6 +377,14 @@ def tcp_sockets(pid: int) -> tuple[list[Socket], bool]:
     return [sock for sock in sockets if sock.user_id in uids], False
 
 
+def failed_connections(pid: int) -> int | None:
+    """Return how many attempts to open a TCP connection have failed in a process's network namespace, or None."""
+    lines = read_text(os.path.join(PROC, str(pid), "net/snmp")).splitlines()
+    rows = [line.split() for line in lines if line.startswith("Tcp:")]
+    count = dict(zip(*rows)).get("AttemptFails") if len(rows) == 2 else None
+    return int(count) if count else None
+
+
 def has_own_network(pid: int) -> bool:
     """Return whether a process is known to be in another network namespace than ours."""
     try:

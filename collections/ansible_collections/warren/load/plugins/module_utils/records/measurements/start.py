@@ -46,6 +46,9 @@ class ManagerStarts(Record):
 
     attempts: Count = ABSENT
     known_panics: Count = ABSENT
+    races: t.Annotated[Count, Doc("The starts that the reproducer of start-panic got ahead of their election.")] = (
+        ABSENT
+    )
     failed_joins: Count = ABSENT
 
 

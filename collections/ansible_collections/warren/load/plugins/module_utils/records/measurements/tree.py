@@ -17,6 +17,7 @@ from .containers import Containers, FailedStarts, KillContainersResult, Retired,
 from .defects import DefectRow
 from .faults import AuditWritesResult, Failover, InjectedFaults, Loss, ProbeResult, RecoveryResult
 from .profiles import Profiles, Site
+from .reproducers import BareNodesResult, ReconnectsResult
 from .resources import Cost, HollowStats, Kept, Leaks, Published, Resources
 from .rollouts import RollingUpdateResult, ScaleResult
 from .services import AwaitResult, CleanupResult, CreateResult, DeleteResult, HoldResult, SettleResult
@@ -52,6 +53,8 @@ class Measurements(Record):
     kill_containers: KillContainersResult = ABSENT
     unstartable: UnstartableResult = ABSENT
     worker_trial: WorkerTrialResult = ABSENT
+    bare_nodes: BareNodesResult = ABSENT
+    reconnects: ReconnectsResult = ABSENT
     settle: SettleResult = ABSENT
     capacity: CapacityResult = ABSENT
     recovery: RecoveryResult = ABSENT

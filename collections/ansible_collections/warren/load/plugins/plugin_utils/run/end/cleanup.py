@@ -8,7 +8,7 @@ from __future__ import annotations
 from ....module_utils.records.run_names import seed_of
 from ...phases.rollout import stop_timeout
 from .. import service_values
-from ..load import after_power_cut, capture_requests, faults, own_commands
+from ..load import capture_requests, faults, own_commands
 from ..run import Run
 from ..stage_host import StageHost, require_success
 from ..state import Result
@@ -24,7 +24,7 @@ def clean_up(run: Run, host: StageHost) -> Result:
     The playbook must then do that, and call this function again.
     """
     state, settings = run.state, run.settings
-    if run.check_mode or after_power_cut.fatal_cut(run):
+    if run.check_mode or _lost_its_managers(run):
         return {}
     if not state.compares_commands and (hosts := own_commands.hosts_to_ask(run)):
         state.compares_commands = True
@@ -67,6 +67,12 @@ def clean_up(run: Run, host: StageHost) -> Result:
                 with run.phase("cleanup"):
                     require_success(state.release)
     return state.cleanup
+
+
+def _lost_its_managers(run: Run) -> bool:
+    """Return whether faults have left no manager in a sandbox that is removed with all that the run created."""
+    is_temporary = run.settings["_embedded"] and run.owns_cluster
+    return is_temporary and set(faults.killed(run)).issuperset(run.settings["manager_hosts"])
 
 
 def _deadline(run: Run) -> float:

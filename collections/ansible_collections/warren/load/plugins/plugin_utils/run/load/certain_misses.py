@@ -25,6 +25,7 @@ from ....module_utils.records import journal
 from ....module_utils.records.events import Event, NodesChanged
 from ....module_utils.records.figures import Figure
 from ....module_utils.records.measurements.checks import LostWorkers, RunInvariants
+from ....module_utils.records.measurements.faults import HostFault
 from ....module_utils.records.measurements.resources import Resources
 from ....module_utils.records.measurements.services import AwaitResult
 from ....module_utils.records.measurements.tree import Measurements
@@ -38,6 +39,7 @@ from ...phases.step import Step
 from ..end.collected_measurements import CollectedMeasurements
 from ..run import Run
 from ..stage_host import StageHost
+from . import faults
 
 
 class CertainMiss(t.NamedTuple):
@@ -93,9 +95,15 @@ class _Progress:
 
 
 def _ended_nodes(run: Run) -> list[str]:
-    """Return the nodes on the controller that have ended. Those on other hosts show only through Warren."""
+    """Return the nodes on the controller that have ended. Those on other hosts show only through Warren.
+
+    After a fault, only a failed restart is certain not to be the fault's own doing.
+    """
     settings = run.settings
-    is_visible = settings["ours"] and settings["local"] and not run.state.faults
+    if run.state.faults:
+        rows = load(list[HostFault], faults.injected_faults(run))
+        return [row.target for row in rows if row.proof.crash]
+    is_visible = settings["ours"] and settings["local"]
     samplers = [sampler for sampler in settings["samplers"] if is_visible and sampler["host"] == settings["generator"]]
     nodes = [process for sampler in samplers for process in sampler["processes"] if process["kind"] != "other"]
     return [node["name"] for node in nodes if "pid_file" in node and _has_ended(node["pid_file"])]

@@ -142,6 +142,7 @@ def cut(power_run, tmp_path):
         facts = {"work_dir": str(tmp_path), "ansible_play_hosts_all": ["localhost"], "cluster": cluster or {}}
         tasks = Tasks(power_run(*scenario, facts=facts, **settings))
         resources, run = recorded("resources"), tasks.run()
+        run.variables.raw("hostvars")["manager-1"]["manager_founded"] = {"labels": {"run": "yes"}}
         samples = {"rows": resources["managers"], "unavailable": [], "sampler": resources["sampler"][0]}
         tasks.host.answers["sampler stopped"] = samples
         for stage in ("check", "begin", "inspect", "watch", "prepare"):
