@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from ....module_utils.text.units import all_of
 from ...ansible_glue import command_line
 from ...display.blocks import Note, Section
-from ..changes import Change
+from ..changes import SLOWER, Change
 from ..gate import totals
 from ..sizes import SizeOutcome
 from ..thresholds import Threshold
@@ -18,14 +18,21 @@ from .cause_blocks import at_size
 from .change_text import listed
 
 
-def offer(passing: Threshold, series: str) -> Section:
-    """Return how to make a red comparison pass. ``series`` is the id with which it can be resumed."""
+def offer(passing: Threshold, changes: Sequence[Change], series: str) -> Section:
+    """Return how to make a red comparison pass.
+
+    ``changes`` are those of all sizes, and ``series`` is the id with which the comparison can be resumed.
+    """
     resume = {"resume": series} if series else {}
     notes = [Note(f"  threshold={passing}")]
     if command_line.typed().playbooks:
-        notes += [Note("This judges the same runs with it:")]
-        notes += [Note(f"  {command_line.with_settings(**resume, threshold=str(passing))}")]
-    return Section("threshold", "If you accept what got worse, or may have, this passes", notes=notes)
+        notes.append(Note("  To judge the same runs with it:"))
+        notes.append(Note(f"    {command_line.with_settings(**resume, threshold=str(passing))}"))
+    raised = [change for change in changes if passing.named.get(change.measure.id, 0) > change.tolerance]
+    losses = {change.measure for change in raised if change.verdict == SLOWER}
+    doubts = dict.fromkeys(change.measure.label for change in raised if change.measure not in losses)
+    footnote = f"It covers {all_of(list(doubts))} only because the runs do not rule out a loss." if doubts else ""
+    return Section("threshold", "If you accept these changes, this passes", notes=notes, footnote=footnote)
 
 
 def caveats(threshold: Threshold, changes: Sequence[Change], sizes: Sequence[SizeOutcome]) -> Iterator[str]:

@@ -135,7 +135,8 @@ def report(
         story = tell(gate, sides, sizes, gains, defects, error=error, series=series)
         story.caveats += [*differences, *caveats]
     if gate.verdict in (SLOWER, UNKNOWN) and (passing := passing_threshold.find(base, new, rounds, threshold)):
-        story.sections = [*story.sections, threshold_report.offer(passing, series)]
+        changes = [*gate.changes, *(change for size in sizes for change in size.changes)]
+        story.sections = [*story.sections, threshold_report.offer(passing, changes, series)]
         data["passing_threshold"] = str(passing)
     _add_limits_of_pass(story, gate, base, new, new_program)
     return build_set_report(

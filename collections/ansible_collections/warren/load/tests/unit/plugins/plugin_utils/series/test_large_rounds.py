@@ -281,6 +281,7 @@ def test_the_printed_threshold_passes_without_another_round(compare, monkeypatch
     red, played = finish(comparison), len(comparison.specs)
     assert (red.verdict, red.summary["passing_threshold"]) == ("slower", offer)
     assert f" threshold={offer} " in printed(red)
+    assert ("It covers API latency p50 only because" in printed(red)) == ("," in offer)
 
     comparison.series, threshold = record.Series.find(comparison.series.folder.parent, "ab", "latest"), parse(offer)
     threshold.check_names()
