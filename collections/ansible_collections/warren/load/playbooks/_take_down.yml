@@ -16,6 +16,9 @@
       {{ take_down_left | default(false) and hostvars[groups['generators'][0]].cluster_claimed.in_use is defined
          or take_down_run | default(false) and lookup('warren.load._run', 'claimed_by_another') }}
     take_down_finds_ours: "{{ lookup('warren.load.cluster').ours or lookup('warren.load._run', 'has_node_of_a_run') }}"
+    # A run judges how Warren's own processes end.
+    take_down_watch_for: >-
+      {{ lookup('warren.load._run', 'run_id') if take_down_run | default(false) and not lookup('warren.load.cluster').simulated else '' }}
     take_down_keeps: >-
       {{ take_down_run | default(false) and lookup('warren.load.cluster').keep
          and lookup('warren.load._run', 'planned') }}
@@ -78,6 +81,7 @@
             rolespec_validate: false
           vars:
             worker_stop_only: "{{ {'run': 'yes'} if take_down_left | default(false) else {} }}"
+            _worker_watch_for: "{{ '' if worker_cluster.worker_kind == 'hollow' else take_down_watch_for }}"
 
         # Only a run knows from its settings what was started.
         - name: Skip hosts with nothing else to stop
@@ -126,6 +130,7 @@
           vars:
             manager_keep_log: "{{ take_down_run | default(false) or take_down_left | default(false) }}"
             manager_stop_only: "{{ {'run': 'yes'} if take_down_left | default(false) else {} }}"
+            _manager_watch_for: "{{ take_down_watch_for }}"
       rescue: *keep_trouble
 
 - name: Remove the firewalls of stopped managers

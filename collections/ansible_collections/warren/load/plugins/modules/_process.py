@@ -161,6 +161,9 @@ options:
     description: First try to provoke that panic, in starts whose data is thrown away.
     type: bool
     default: false
+  _watch_for:
+    description: With V(stopped), the id of a run that judges how this Warren node ends. It needs O(log_file).
+    type: str
 """
 
 EXAMPLES = "\n# Internal.\n"
@@ -171,8 +174,9 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.node import symptoms
-from ..module_utils.node.processes import identity, start_crash, start_trials, supervision
+from ..module_utils.node.processes import identity, start_crash, start_trials, supervision, watched_stop
 from ..module_utils.node.state import state_folder
+from ..module_utils.records.measurements.endings import WatchedStop
 from ..module_utils.records.measurements.start import StartCrashRow
 
 ARGUMENTS: dict[str, dict[str, object]] = {
@@ -211,6 +215,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "_new_disk": {"type": "bool", "default": False},
     "_panic_retries": {"type": "int", "default": 0},
     "_provoke_panic": {"type": "bool", "default": False},
+    "_watch_for": {"type": "str"},
 }
 
 
@@ -252,6 +257,7 @@ class _Params(t.TypedDict):
     _new_disk: bool
     _panic_retries: int
     _provoke_panic: bool
+    _watch_for: str | None
 
 
 class _Result(t.TypedDict, total=False):
@@ -265,6 +271,7 @@ class _Result(t.TypedDict, total=False):
     ready_seconds: float
     _crash: StartCrashRow
     _log_tail: list[str]
+    _unclean: dict[str, WatchedStop]  # by run id, since a registered result outlives its run
 
 
 def program_from_params(params: _Params) -> supervision.SupervisedProgram:
@@ -355,11 +362,12 @@ def stop(params: _Params, check_mode: bool) -> _Result:
     failure = supervision.SupervisionError(params["_failure"] or "", supervision.log_tail(params["log_file"] or ""))
     failure.crash = _find_crash(params) if params["_failure"] else None
     failure.timeout = str(failure)
-    stopped_and_killed = supervision.stop(pid_file, params["stop_timeout"], wipe, params["ready_ports"])
+    if params["_watch_for"] and (unclean := watched_stop.stop(pid_file, params["log_file"] or "")):
+        result["_unclean"] = {params["_watch_for"]: unclean}
+    _stopped, result["killed"] = supervision.stop(pid_file, params["stop_timeout"], wipe, params["ready_ports"])
     if params["_failure"]:
         raise failure
-    result["stopped"], result["killed"] = stopped_and_killed
-    return {**result, "running": False}
+    return {**result, "stopped": record is not None, "running": False}
 
 
 def _find_crash(params: _Params) -> StartCrashRow | None:

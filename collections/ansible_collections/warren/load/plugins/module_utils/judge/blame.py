@@ -29,10 +29,12 @@ UNPROVEN, NOT_UNDONE = "unproven-fault", "active-fault"
 BUILD, KNOWN_DEFECT = "build", "known defect"
 MACHINE, NETWORK, BUSY_HOST, GENERATOR = "machine", "network", "busy host", "generator"
 SETTING, THEIR_CLUSTER, FAULT = "setting", "their cluster", "fault"
+OVERLOAD = "overload"
 
 FAILED_START = Miss("a failed start")
 INCIDENT = Miss("an incident")  # a full disk, a lost host, or the exit of one of our processes
 UNFINISHED_WORK = Miss("a phase's unfinished work")
+PANIC_AT_STOP, SLOW_STOP = Miss("a panic at a node's stop"), Miss("a node that did not stop")
 
 
 class Party(enum.Enum):
@@ -106,6 +108,10 @@ class Fact(enum.Flag):
     MET_WITHOUT_WAIT = enum.auto()  # without the managers' wait for a CPU, the value would not fail
     GENERATOR_LAGGED = enum.auto()  # enough to change the verdict
     MISS_INVALID = enum.auto()  # an objective of the failed phase's family is invalid
+
+    # A node that did not stop.
+    STILL_WORKING = enum.auto()  # it used a CPU meanwhile
+    BACKLOG = enum.auto()  # the run sent more calls than it answered in time
 
     # At one size of the capacity search.
     MANAGER_WAITED = enum.auto()  # for a CPU, more than is noise
@@ -206,6 +212,12 @@ TABLE = (
     Blame(("create.ambiguous",), Fact.STARVED | Fact.SLOW_ANSWERS, TEST_BED, BUSY_HOST, Fact.OTHER_ERRORS),
     Blame(_ANY, Fact.MET_WITHOUT_WAIT, TEST_BED, BUSY_HOST),
     Blame(_ANY, Fact.GENERATOR_LAGGED, TEST_BED, GENERATOR),
+    # A node that the run stops. Warren first finishes the calls that it has accepted, and waits for its peers.
+    Blame((PANIC_AT_STOP.name, SLOW_STOP.name), Fact.DISK_FULL, TEST_BED, FULL_DISK),
+    Blame((SLOW_STOP.name,), Fact.STARVED, TEST_BED, BUSY_HOST),
+    Blame((SLOW_STOP.name,), Fact.BACKLOG | Fact.STILL_WORKING, TEST_BED, OVERLOAD),
+    Blame((SLOW_STOP.name,), Fact.FAULT_ACTIVE, TEST_BED, FAULT),
+    Blame((SLOW_STOP.name,), Fact.HOST_LOST, TEST_BED, LOST_HOST),
     # A size that the capacity search could not hold.
     Blame((_SIZE,), Fact.HOLLOW_UNFIT, TEST_BED, OWN_PROCESS),
     Blame(_sizes("heartbeats", "nodes", "containers"), Fact.HOLLOW_STARVED, TEST_BED, OWN_PROCESS),

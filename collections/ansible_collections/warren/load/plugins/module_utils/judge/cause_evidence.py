@@ -324,8 +324,11 @@ def load_was_multiplied(case: CauseCase) -> bool:
 
 
 def heartbeats_were_late(case: CauseCase) -> bool:
-    nodes = case.measurements.resources.nodes
-    return bool(case.measurements.hollow.missed_deadlines) or any(row.log.heartbeats_failed for row in nodes)
+    return has_late_heartbeats(case.measurements)
+
+
+def has_late_heartbeats(run: Measurements) -> bool:
+    return bool(run.hollow.missed_deadlines) or any(row.log.heartbeats_failed for row in run.resources.nodes)
 
 
 def scheduling_outlier(measurements: Measurements) -> tuple[float, float] | None:

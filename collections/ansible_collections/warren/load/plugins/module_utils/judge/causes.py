@@ -23,7 +23,7 @@ from .model import Judgement, as_dict
 # The families of related objectives and findings. Causes are listed before their symptoms.
 FAMILIES = (
     *("crash", "writes", "replies", "refusals", "failover", "calls", "reads", "creates", "workers", "containers"),
-    *("rollout", "memory", "leaks", "capacity", "cleanup", "placement", "cpu", "raft", "reconciler"),
+    *("rollout", "memory", "leaks", "capacity", "cleanup", "placement", "cpu", "raft", "reconciler", "stop"),
 )
 # The family of the objectives that a phase misses if it cannot finish its work.
 PHASE_FAMILIES = {

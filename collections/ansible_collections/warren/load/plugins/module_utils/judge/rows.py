@@ -49,6 +49,8 @@ SCENARIOS = (
 )
 SCORECARD = "scorecard"  # among a row's scenarios, it stands for the parts of qualify.yml that have no fault
 FAILED_START = "failed-start"  # and this for a run whose cluster did not come up
+UNCLEAN_STOP = "unclean-stop"  # and this for a run in which a node panicked at its stop, or was killed
+_ROW_SCENARIOS = (*SCENARIOS, SCORECARD, FAILED_START, UNCLEAN_STOP)
 MARKS = ("simulator", "hollow", "shared-host")
 DIRECTIONS = ("below", "above", "equal")
 KINDS = ("read", "write")
@@ -91,6 +93,7 @@ _LIMITS = ("target", "acceptable", "critical")
 
 if t.TYPE_CHECKING:
     Limit: t.TypeAlias = "float | str"  # a number in the objective's unit, or a JMESPath expression that yields one
+    Row: t.TypeAlias = "dict[str, object]"
 
 
 class ObjectiveError(Exception):
@@ -198,6 +201,15 @@ def load_rows(raw: object, steps: t.Iterable[t.Mapping[str, object]] = ()) -> li
     return rows
 
 
+def for_any_scenario(rows: t.Iterable[Row], scenario: str) -> list[Row]:
+    """Return the unvalidated rows, in which those of ``scenario`` apply to every run."""
+
+    def is_of_scenario(row: Row) -> bool:
+        return scenario in t.cast("list[str]", row.get("scenarios", ()))
+
+    return [row | {"scenarios": []} if is_of_scenario(row) else row for row in rows]
+
+
 def compile_path(path: str) -> t.Any:
     """Compile a JMESPath expression. Raise ValueError with jmespath's message if the expression is invalid."""
     if jmespath is None:
@@ -252,9 +264,7 @@ def _parse_row(entry: object, position: int, shape: Group) -> ValidObjective:
         "scales": scales,
         "advice": tuple(map(str, _parse_advice(name, entry.get("advice")))),
         "timers": _parse_timers(name, entry.get("timers", 0)),
-        "scenarios": tuple(
-            _parse_choices(name, "scenarios", entry.get("scenarios"), (*SCENARIOS, SCORECARD, FAILED_START))
-        ),
+        "scenarios": tuple(_parse_choices(name, "scenarios", entry.get("scenarios"), _ROW_SCENARIOS)),
         "marks": ("simulator", *(mark for mark in marks if mark != "simulator")),
         "not_judged_with": {mark: str(reason) for mark, reason in not_judged_with.items()},
     }

@@ -12,6 +12,7 @@ from pathlib import Path
 from ...module_utils.records.events import Event
 from ...module_utils.records.measurements import tree
 from ...module_utils.records.measurements.checks import Commands
+from ...module_utils.records.measurements.endings import Ending
 from ...module_utils.records.measurements.profiles import ProfileReport
 from ...module_utils.records.measurements.resources import Cost, HollowStats, Resources
 from ...module_utils.records.measurements.start import StartCrashRow
@@ -45,6 +46,7 @@ class Observations:
     required_workers: Sequence[str] = dataclasses.field(default=(), kw_only=True)
     fixed: Sequence[str] = dataclasses.field(default=(), kw_only=True)  # known defects that are listed as fixed
     start_crashes: Sequence[StartCrashRow] = dataclasses.field(default=(), kw_only=True)
+    endings: Sequence[Ending] = dataclasses.field(default=(), kw_only=True)
     lost_hosts: Sequence[LostHost] = dataclasses.field(default=(), kw_only=True)
     fault_target: str = ""
     foreign: bool = False  # True if the cluster was not started by these playbooks

@@ -55,9 +55,8 @@ class CauseGroup:
 
     @property
     def is_crash(self) -> bool:
-        return "crash" in map(causes.family, self.rows[:1]) or start_crashes.FINDING in (
-            finding.id for finding in self.findings
-        )
+        is_of_family = any(causes.family(row) in ("crash", "stop") for row in self.rows[:1])
+        return is_of_family or start_crashes.FINDING in (finding.id for finding in self.findings)
 
 
 def named_causes(rows: Sequence[Judgement], findings: Sequence[Finding], document: Results) -> list[Finding]:

@@ -6,12 +6,19 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator
+from pathlib import Path
 
+from ...module_utils.records.measurements.endings import WatchedStop
 from ...module_utils.records.measurements.processes import ProcessRow
+from ...module_utils.text import untrusted
+from ...module_utils.text.masking import Secrets
+from .file_masking import mask_file_content
 from .history_entries import CountEntry, FaultEntry, MoveEntry, RecordEntry
 from .model import Results
+from .run_folders import prepare, write
 
 FOLDER = "logs"
+OVERLAP = 500  # the characters by which the end of a kept log is found in a later copy
 # The figures of which objectives judge, or findings name, the worst process.
 _FIGURES: tuple[Callable[[ProcessRow], float | None], ...] = (
     lambda row: row.rss_peak.value,
@@ -31,8 +38,21 @@ def kept(document: Results) -> list[str]:
 
 def kept_copy(kept_logs: Collection[str], node: str) -> str:
     """Say where the results have a node's log, or return "" if they do not."""
-    path = f"{FOLDER}/{node}.log"
-    return f"{path} in the results" if path in kept_logs else ""
+    return f"{path_of(node)} in the results" if path_of(node) in kept_logs else ""
+
+
+def path_of(node: str) -> str:
+    return f"{FOLDER}/{node}.log"
+
+
+def add_stop(folder: Path, node: str, stop: WatchedStop, secrets: Secrets) -> None:
+    """Add what a node logged at its stop to its kept log, or begin that. Raises OSError or ResultsError."""
+    path = folder / path_of(node)
+    kept_text = path.read_text(encoding="utf-8") if path.exists() else ""
+    later = stop.log_before.rpartition(kept_text[-OVERLAP:])[2] if kept_text else stop.log_before
+    text = untrusted.sanitise_text(kept_text + later + stop.log_after)
+    prepare(path.parent)
+    write(path, mask_file_content(path.name, text.encode("utf-8", "replace"), secrets))
 
 
 def place(kept_logs: Collection[str], node: str, path: str, host: str) -> str:

@@ -16,7 +16,7 @@ from pathlib import Path
 
 from ...module_utils.judge.judging import Objectives
 from ...module_utils.judge.merging import merge, select
-from ...module_utils.judge.rows import SCORECARD
+from ...module_utils.judge.rows import SCORECARD, UNCLEAN_STOP, for_any_scenario
 from ...module_utils.records.host_report import HostReport
 from ..ansible_glue.command_line import FROM_PARENT
 from ..ansible_glue.variables import COMPANIONS
@@ -229,7 +229,7 @@ class Run:
         if self.settings["all_targets"]:
             rows = [{key: value for key, value in row.items() if key != "advisory"} for row in rows]
         if self.variables.get("_load_scorecard"):
-            rows = [row | {"scenarios": []} if SCORECARD in row.get("scenarios", ()) else row for row in rows]
+            rows = for_any_scenario(rows, SCORECARD)
         return merge_objectives(rows, self.scenario["objectives"])
 
     @cached
@@ -241,6 +241,8 @@ class Run:
     def select_objectives(self) -> Objectives:
         """Return the objectives that apply to this run, with the user's changes. Raises ObjectiveError."""
         rows = list(map(for_real_workers, self.objectives)) if self.workers.mixed else self.objectives
+        if self.state.endings:
+            rows = for_any_scenario(rows, UNCLEAN_STOP)
         scenario, steps = self.scenario["judge_as"], self.schedule.separately_judged_steps
         selected = select(rows, self.objective_changes, scenario, steps, self.schedule.absent_measurements)
         return Objectives(selected, self.settings["scale"], scenario, self.settings["fail_at"], self.marks, steps)

@@ -23,6 +23,7 @@ from ...module_utils.files import write_whole
 from ...module_utils.judge.model import Judgement
 from ...module_utils.node.symptoms import Symptom
 from ...module_utils.records.host_report import HostReport
+from ...module_utils.records.measurements.endings import Ending
 from ...module_utils.records.measurements.start import StartCrashRow
 from ..display.columns import Line
 from ..measure.bed_failures import LostHost
@@ -316,6 +317,7 @@ class RunState:
         self.faults = FileMapping[TargetedFault](load / "faults")
         self.kills = FileMapping[Result](load / "kills")  # by step, the containers that it chose
         self.container_kinds = FileMapping[dict[str, list[int]]](load / "container-kinds")  # see own_commands.py
+        self.endings = FileMapping[Ending](load / "endings")  # by node, if it did not stop cleanly
         self.unkept_logs = FileMapping[str](load / "unkept-logs")  # by host, the reason
         self.errors = FileMapping[Error](load / "errors")
         self.capture_errors = FileMapping[str](load / "capture-errors")  # errors from forwarding profiling requests

@@ -14,6 +14,8 @@ from pathlib import Path
 from ...module_utils.generator.side_by_side.spec import CHECKS, SideResult
 from ...module_utils.judge import per_step, rows
 from ...module_utils.judge.judging import Objectives
+from ...module_utils.node.state.state_folder import NAME
+from ...module_utils.records.measurements.endings import WatchedStop
 from ...module_utils.records.measurements.profiles import ProfileReport
 from ...module_utils.records.measurements.resources import Cost
 from ...module_utils.records.measurements.tree import Measurements
@@ -26,6 +28,7 @@ from ..measure.processes import process_figures
 from ..phases.folding import Observations
 from ..phases.step import StepOutline
 from ..report import reports
+from ..results import node_logs
 from ..results.file_masking import mask_file_content
 from ..results.model import Environment, Owed, Results
 from ..results.plain_data import encode
@@ -39,7 +42,7 @@ OBJECTIVES = (
     *("manager-memory", "api-latency-p50", "api-latency-p99", "list-average", "service-creation"),
     *(f"reads-during-{write}-{statistic}" for write in ("create", "delete") for statistic in ("p50", "p99")),
     *("failed-creations", "calls-answered", "wrong-replies", "calls-refused", "writes-applied"),
-    *("containers-running", "containers-stable", "process-stability"),
+    *("containers-running", "containers-stable", "process-stability", "clean-stop"),
 )
 ROUND = "round"  # the phase that fails if a side aborts
 _STEPS: list[StepOutline] = [
@@ -64,6 +67,7 @@ def judge(side: SideResult, run_facts: Known, objectives: Sequence[Mapping[str, 
     """Return the content of a side's results.json."""
     host = run_facts.environment.get("generator") or ""
     samplers = [load(SamplerResult, {**side["sampler"], "item": {"host": host}})] if side["sampler"] else []
+    stops = _unclean_stops(side)
     observations = Observations(
         resources=process_figures.merge_sampler_results(samplers, managers=1),
         hollow=fleet_stats.merge_stats([stats for sampler in samplers for stats in sampler.hollow]),
@@ -75,6 +79,7 @@ def judge(side: SideResult, run_facts: Known, objectives: Sequence[Mapping[str, 
         simulated="simulator" in run_facts.marks,
         cost=load(Cost, side["cost"]),
         fixed=run_facts.run["fixed"],
+        endings=[stop.ending for stop in stops],
     )
     records = load(dict[str, StepRecord], side["records"])
     # A manager that did not start has no sampler to measure the disk, but a round has only one host.
@@ -86,7 +91,8 @@ def judge(side: SideResult, run_facts: Known, objectives: Sequence[Mapping[str, 
         observations,
         load(Measurements, side["start_up"]),
     )
-    applicable = rows.load_rows([row for row in objectives if row["id"] in OBJECTIVES])
+    measured = [dict(row) for row in objectives if row["id"] in OBJECTIVES]
+    applicable = rows.load_rows(rows.for_any_scenario(measured, rows.UNCLEAN_STOP) if stops else measured)
     scale, fail_at = run_facts.run["scale"], run_facts.run["fail_at"]
     owed = _owed(applicable, run_facts) if records else []
     folded, judgement = verdict.judge(
@@ -97,6 +103,7 @@ def judge(side: SideResult, run_facts: Known, objectives: Sequence[Mapping[str, 
             verdict.Setup(run_facts.environment, run_facts.marks, observations.fixed),
         )
     )
+    logs = [node_logs.path_of(stop.ending.node) for stop in stops]
     return assemble(
         {
             "run": run_facts.run,
@@ -108,10 +115,16 @@ def judge(side: SideResult, run_facts: Known, objectives: Sequence[Mapping[str, 
             "audit": folded["audit"],
             "_verdict": judgement,
             "findings": [*folded["problems"], *records.get(CHECKS, StepRecord()).problems],
-            "files": sorted(filter(_FILE.fullmatch, side["files"])),
+            "files": sorted([*filter(_FILE.fullmatch, side["files"]), *logs]),
         },
         secrets,
     )
+
+
+def _unclean_stops(side: SideResult) -> list[WatchedStop]:
+    """Return the manager's stop, if it was unclean and the host gave a name that a file may have."""
+    stops = [load(WatchedStop, side["unclean_stop"])] if "unclean_stop" in side else []
+    return [stop for stop in stops if NAME.fullmatch(stop.ending.node)]
 
 
 def _owed(objectives: Sequence[rows.ValidObjective], run_facts: Known) -> list[Owed]:
@@ -133,6 +146,8 @@ def write_files(side: SideResult, folder: Path, secrets: Secrets) -> None:
         content, path = base64.b64decode(side["files"][name]), folder / name
         prepare(path.parent)
         write(path, mask_file_content(path.name, content, secrets) if name.startswith("samples/") else content)
+    for stop in _unclean_stops(side):
+        node_logs.add_stop(folder, stop.ending.node, stop, secrets)
 
 
 def write_results(document: Results, folder: Path) -> None:

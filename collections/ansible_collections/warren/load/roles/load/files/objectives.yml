@@ -826,6 +826,23 @@
   promised: resources.interrupted
   if_missing: no process could be watched
 
+- id: clean-stop
+  label: Unclean stops
+  family: stop
+  scorecard: {any: others}
+  folded: true
+  if_missed: "{value} did not stop cleanly"
+  sentence: Every manager and worker that the run stops ends within 30 s of SIGTERM, without a panic.
+  junit_name: Every manager and worker that the run stops ends on SIGTERM, without a panic.
+  source: "Warren's commands shut down in order on SIGTERM"
+  statistic: count
+  path: endings.unclean
+  unit: processes
+  direction: equal
+  limits: {target: 0}
+  timed: false
+  scenarios: [unclean-stop]
+
 - id: cluster-starts
   label: Cluster start
   family: crash

@@ -4,6 +4,8 @@
     name: "{{ inventory_hostname }}"
     state: stopped
     pid_file: "{{ manager_pid_file }}"
+    log_file: "{{ manager_log_file }}"
+    _watch_for: "{{ _manager_watch_for | default('') }}"
     # Only a run has a loop device. It may have been killed before it wrote the pid file with the labels.
     only_labels: "{{ {} if manager_cluster.sandbox and _manager_disk_dir is directory else manager_stop_only }}"
     wipe: "{{ manager_stop_wipe }}"

@@ -54,10 +54,17 @@ class Round:
             sampler_results = await each(reported_sides, lambda side: asyncio.to_thread(side.stop_sampler))
             if self._load and self._usage:
                 await each(reported_sides, self._load.read_back)
-            return {
+            results = {
                 side.name: await self._result(side, sampled)
                 for side, sampled in zip(reported_sides, sampler_results, strict=True)
             }
+        # Any other manager ends with the round's pid namespace.
+        judged_sides = [side for side in reported_sides if side.name in self._usage and side.spec["binary"]]
+        stops = await each(judged_sides, lambda side: asyncio.to_thread(side.stop))
+        for side, stop in zip(judged_sides, stops, strict=True):
+            if stop:
+                results[side.name]["unclean_stop"] = stop
+        return results
 
     async def _start_and_load(self, stack: contextlib.AsyncExitStack) -> None:
         spec, sides = self._spec, self._sides

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from ...api.channel import HandshakeRefused, Security
 from ...api.cluster import Cluster, Manager
-from ...node.processes import isolation, supervision
+from ...node.processes import identity, isolation, supervision, watched_stop
 from ...node.processes.targets import Target
 from ...node.sampler import sampler
 from ...node.state import state_folder
@@ -31,6 +31,7 @@ if t.TYPE_CHECKING:
 
     from ...api.lean_client import LeanClient
     from ...node.processes.start_crash import StartAttempts
+    from ...records.measurements.endings import WatchedStop
     from ...records.measurements.start import StartCrashRow
     from ...records.messages import ServiceRecord
     from .spec import SideSpec, Start, Tree
@@ -147,6 +148,13 @@ class Side:
         self.cluster = await stack.enter_async_context(await self._open())
         _name, leader = await self.cluster.leader()
         self.client = await stack.enter_async_context(leader.lean())
+
+    def stop(self) -> WatchedStop | None:
+        """Stop the cluster, and return how the manager ended, unless that was clean."""
+        if workers := identity.running_record(self.spec["workers"]["pid_file"]):
+            supervision.kill(workers)
+        manager = self.spec["manager"]
+        return watched_stop.stop(manager["pid_file"], manager["log_file"], shares_socket_path=False)
 
     def log_tail(self) -> list[str]:
         return supervision.log_tail(self.spec["manager"]["log_file"])

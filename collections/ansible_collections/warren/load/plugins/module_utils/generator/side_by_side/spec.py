@@ -93,6 +93,7 @@ class SideResult(t.TypedDict):
     profiles: Tree
     files: dict[str, str]
     start_up: Tree
+    unclean_stop: t.NotRequired[Tree]  # a WatchedStop
 
 
 class Trace(t.TypedDict):

@@ -27,6 +27,7 @@ from . import isolation, loop_disk, start_crash, warren_nodes
 from .identity import PidRecord, marker_environment, read_record, recover_record, running_record
 
 POLL = 0.05
+KILL_SECONDS = 5.0  # for a process to end after SIGKILL
 MAX_PROCESSES = 10  # maximum number of processes that stop() terminates for one program
 # A program that is starting up counts as making progress if it uses at least this fraction of a core.
 MIN_BUSY_CPU_SHARE = 0.1
@@ -161,7 +162,7 @@ def start(program: SupervisedProgram, watch: Callable[[int], None] = lambda _pid
         _write_record(program.pid_file, record)
         _await_ready(program, child, began, watch)
         # Faults and measurements use the pid file, and must reach Warren itself, not a script that started it.
-        if (node := _unwrapped(record)) != record:
+        if (node := unwrapped(record)) != record:
             _write_record(program.pid_file, node)
     except BaseException:
         _terminate(record, 2.0)
@@ -337,7 +338,7 @@ def send_signal(pid_file: str, name: str) -> None:
     """Send a signal, such as USR1, to the process in the pid file if it is running."""
     record = running_record(pid_file)
     if record is not None:
-        _signal(record.pid, signal.Signals[f"SIG{name}"], group=False)
+        signal_process(record.pid, signal.Signals[f"SIG{name}"], group=False)
 
 
 def check_safe_to_delete(pid_file: str, paths: Sequence[str], future_paths: Sequence[str] = ()) -> None:
@@ -413,20 +414,20 @@ def remove(paths: Sequence[str]) -> None:
 
 def log_tail(path: str) -> list[str]:
     """Return the log's last lines, with secrets masked and with control characters and usage text removed."""
-    text = masked_end(lambda size: _last_bytes(path, size), TAIL_BYTES)
+    text = masked_end(lambda size: last_bytes(path, size), TAIL_BYTES)
     return USAGE.sub("", text).splitlines()[-TAIL_LINES:]
 
 
 def _log_end(path: str, size: int) -> str:
-    return untrusted.sanitise_text(_last_bytes(path, size).decode("utf-8", "replace"))
+    return untrusted.sanitise_text(last_bytes(path, size).decode("utf-8", "replace"))
 
 
-def _last_bytes(path: str, size: int) -> bytes:
+def last_bytes(path: str, size: int, end: int | None = None) -> bytes:
+    """Return the bytes before the offset ``end``, or else before the end of the file."""
     try:
         with open(path, "rb") as stream:
-            stream.seek(0, os.SEEK_END)
-            stream.seek(max(0, stream.tell() - size))
-            return stream.read(size)
+            end = stream.seek(0, os.SEEK_END) if end is None else end
+            return stream.read(end - stream.seek(max(0, end - size)))
     except OSError:
         return b""
 
@@ -525,7 +526,7 @@ def _rotate_logs(program: SupervisedProgram) -> None:
             os.replace(older, f"{program.log_file}.{number + 1}")
 
 
-def _unwrapped(record: PidRecord) -> PidRecord:
+def unwrapped(record: PidRecord) -> PidRecord:
     """Return the record of the node that a wrapper has started, or ``record`` itself if there is no wrapper."""
     pid = record.pid if STARTS_NODES in record.labels else warren_nodes.behind(record.pid)
     return record if pid == record.pid else replace(record, pid=pid, start_time=process_table.start_time(pid) or "")
@@ -626,7 +627,7 @@ class _ReadyTimeout:
 def _terminate(record: PidRecord, timeout: float) -> bool:
     """Stop a process with SIGTERM, and SIGKILL its group if it outlives the timeout. Return True if it was killed."""
     # A script does not pass the signal on, so stop the node that it started first.
-    killed = record.is_running and (node := _unwrapped(record)) != record and _stop_process(node, timeout)
+    killed = record.is_running and (node := unwrapped(record)) != record and _stop_process(node, timeout)
     return _stop_process(record, timeout) or killed
 
 
@@ -635,22 +636,30 @@ def _stop_process(record: PidRecord, timeout: float) -> bool:
     if not record.is_running:
         return False
     if isolation.would_delete_foreign_socket(record.pid):
-        timeout = 0.0
-    else:
-        _signal(record.pid, signal.SIGTERM, group=False)
-    deadline = time.monotonic() + timeout
-    while time.monotonic() < deadline:
-        if not record.is_running:
+        kill(record)
+        return True
+    signal_process(record.pid, signal.SIGTERM, group=False)
+    if exits_within(record, timeout):
+        return False
+    kill(record)
+    return True
+
+
+def exits_within(record: PidRecord, seconds: float) -> bool:
+    deadline = time.monotonic() + seconds
+    while record.is_running:
+        if time.monotonic() >= deadline:
             return False
         time.sleep(POLL)
-    _signal(record.pid, signal.SIGKILL, group=True)
-    if record.is_running:  # a node that a script started is not a process group leader
-        _signal(record.pid, signal.SIGKILL, group=False)
-    for _turn in range(100):
-        if not record.is_running:
-            break
-        time.sleep(POLL)
     return True
+
+
+def kill(record: PidRecord) -> None:
+    """Send SIGKILL to a process and its group, and give it time to end."""
+    signal_process(record.pid, signal.SIGKILL, group=True)
+    if record.is_running:  # a node that a script started is not a process group leader
+        signal_process(record.pid, signal.SIGKILL, group=False)
+    exits_within(record, KILL_SECONDS)
 
 
 def _forget_unit(record: PidRecord) -> None:
@@ -660,7 +669,7 @@ def _forget_unit(record: PidRecord) -> None:
         raise SupervisionError(f"{record.name} cannot be stopped: {error}.") from error
 
 
-def _signal(pid: int, number: signal.Signals, group: bool) -> None:
+def signal_process(pid: int, number: signal.Signals, group: bool) -> None:
     try:
         if group:
             os.killpg(pid, number)

@@ -15,6 +15,7 @@ from .capacity import CapacityResult
 from .checks import Agreement, DefectSigns, Failing, JudgedSideEffects, LostWorkers, RunInvariants, RunReplies
 from .containers import Containers, FailedStarts, KillContainersResult, Retired, UnstartableResult, WorkerTrialResult
 from .defects import DefectRow
+from .endings import Endings
 from .faults import AuditWritesResult, Failover, InjectedFaults, Loss, ProbeResult, RecoveryResult
 from .profiles import Profiles, Site
 from .reproducers import BareNodesResult, ReconnectsResult
@@ -34,6 +35,7 @@ class Measurements(Record):
     manager_starts: ManagerStarts = ABSENT
     start: FailedStart = ABSENT
     start_crashes: Sequence[StartCrashRow] = ABSENT
+    endings: Endings = ABSENT
     failed_starts: FailedStarts = ABSENT
     retired: Retired = ABSENT
     workers: LostWorkers = ABSENT

@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from ....module_utils.judge.cause_key import crash_site
 from ....module_utils.node.faults.fault_kinds import FATAL
 from ....module_utils.records.figures import Figure
+from ....module_utils.records.measurements.endings import Ending
 from ....module_utils.records.measurements.resources import Resources
 from ....module_utils.records.measurements.start import StartCrashRow
 from ....module_utils.records.measurements.tree import Measurements
@@ -47,10 +48,10 @@ def distinct(measurements: Measurements) -> list[StartCrashRow]:
     by_stack: dict[object, list[StartCrashRow]] = {}
     for crash in measurements.start_crashes:
         by_stack.setdefault(crash_site(crash.stack) or crash.code, []).append(crash)
-    return [load(StartCrashRow, {**group[0], "node": _node_names_text(group)}) for group in by_stack.values()]
+    return [load(StartCrashRow, {**group[0], "node": node_names(group)}) for group in by_stack.values()]
 
 
-def _node_names_text(crashes: Sequence[StartCrashRow]) -> str:
+def node_names(crashes: Sequence[StartCrashRow | Ending]) -> str:
     names = sorted(crash.node for crash in crashes)
     return truncate_list(names, 2) if len(names) > 3 else all_of(names)
 

@@ -10,6 +10,7 @@ import json
 from collections.abc import Collection
 from pathlib import Path
 
+from ....module_utils.records.measurements.endings import Ending
 from ....module_utils.records.measurements.profiles import ProfileReport
 from ....module_utils.records.measurements.resources import HollowStats, Resources
 from ....module_utils.records.measurements.services import CleanupResult, RoundTimes
@@ -179,6 +180,7 @@ class CollectedMeasurements:
             has_both_kinds=run.workers.mixed,
             required_workers=self.required_workers(),
             start_crashes=node_starts.crashes(run),
+            endings=load(list[Ending], list(state.endings.values())),
             lost_hosts=state.lost_hosts,
             fault_target=run.fault["role"] if run.fault else "",
             fixed=run.settings["judged_fixed"],

@@ -25,7 +25,7 @@ from ..nodes import start_blame
 from ..run import Run
 from ..stage_host import StageError, StageHost, require_success
 from ..state import Result, Written
-from . import log_keeping, new_clusters, salvage
+from . import log_keeping, new_clusters, salvage, unclean_stops
 from .collected_measurements import CollectedMeasurements
 from .verdict import Case, Ruling, Setup, judge
 
@@ -205,7 +205,7 @@ def _failures(run: Run) -> dict[str, str]:
 
 
 def finish(run: Run, host: StageHost) -> None:
-    """Unlock the cluster, add the sizes and errors that came after the results were written, and print the summary."""
+    """Unlock the cluster, add what came after the results were written, and print the summary."""
     if run.check_mode:
         return
     run.state.to_clean_up = run.state.left_running = ""
@@ -222,8 +222,9 @@ def finish(run: Run, host: StageHost) -> None:
     written = run.state.written
     try:
         if written and "results_path" in run.state.report:
+            has_unclean_stops = unclean_stops.record(run)
             has_new_sizes = new_clusters.continue_search(run, host)
-            if has_new_sizes or written["failures"] != _failures(run):
+            if has_unclean_stops or has_new_sizes or written["failures"] != _failures(run):
                 _report(run, host)
     finally:
         if (written := run.state.written) and written["summary"]:

@@ -29,6 +29,7 @@ from ...measure.processes import (
     cost,
     cpu_shortage,
     cpu_waits,
+    endings,
     heartbeat_commits,
     kept,
     process_figures,
@@ -148,6 +149,8 @@ def _measure(run: FoldInput, preflight: PreflightResult, *, is_search: bool) -> 
     real_workers = seen.has_both_kinds or not (seen.has_hollow_workers or seen.simulated)
     starts = failed_starts.failed_start_metrics(seen.samplers, seen.containers, measurements, real_workers=real_workers)
     measurements.failed_starts = starts or ABSENT
+    if seen.endings:
+        measurements.endings = endings.measure(seen.endings, measurements, lost_a_host=bool(seen.lost_hosts))
     measurements.defect_signs = _defect_signs(run) or ABSENT
     # The simulator's cost says nothing about Warren.
     if not (seen.simulated or is_disrupted) and (wasted := waste.find_waste(seen.resources, measurements, seen.fixed)):

@@ -8,11 +8,14 @@ from __future__ import annotations
 import contextlib
 import tarfile
 import time
+from collections.abc import Mapping
 from pathlib import Path
 
+from ....module_utils.records.measurements.endings import WatchedStop
 from ...display.host_names import folded
 from ...results import node_logs
 from ...results.loader import load
+from ...results.redaction import collect_secrets
 from ...results.results_error import ResultsError
 from ...results.run_folders import prepare, write
 from ...settings.model import MonitoredProcess
@@ -103,6 +106,19 @@ def _unpack(path: Path, folder: Path) -> None:
             if content := archive.extractfile(entry):
                 write(folder / entry.name, content.read())
     path.unlink()
+
+
+def keep_after_stop(run: Run, stops: Mapping[str, WatchedStop]) -> None:
+    """Keep what the first few nodes logged as they ended. A red run has already kept what came before."""
+    if not stops:
+        return
+    raw, templar, _loader = run.variables.context
+    secrets = collect_secrets(raw, templar.template, all_hosts=True)
+    for node, stop in list(stops.items())[: len(run.settings["manager_hosts"]) + MAX_WORKERS]:
+        try:
+            node_logs.add_stop(Path(run.state.report["results_path"]), node, stop, secrets)
+        except (OSError, ResultsError) as error:
+            run.state.unkept_logs[node] = str(error).rstrip(".")
 
 
 def notes(run: Run) -> list[str]:
