@@ -103,6 +103,11 @@ options:
     type: bool
     default: false
     version_added: 0.8.0
+  _full_races:
+    description: Private to the collection. With O(discard), whether to add the races whose canaries need containers.
+    type: bool
+    default: false
+    version_added: 0.11.0
   _long_list:
     description: Private to the collection. Whether all canaries must be created, even on a slow manager.
     type: bool

@@ -93,7 +93,13 @@ ORPHANS = Defect(
 )
 RECORDS = Defect("records", "a deleted service's container records stay", "deleted-services", "simulator")
 REVIVED_RECORDS = Defect("revived-records", "a deleted container record comes back", "revived-records", rare=True)
-LOST_UPDATES = Defect("lost-updates", "an update undoes a write that overlaps it", "lost-updates", "simulator")
+LOST_UPDATES = Defect(
+    "lost-updates",
+    "an update undoes a write that overlaps it",
+    "lost-updates",
+    "simulator",
+    covered_by=("load", "services"),
+)
 REMOVED_NODES = Defect("removed-nodes", "a removed node's containers are not replaced", "removed-nodes")
 BACK_OFF = Defect("back-off", "a container that exits is replaced without back-off", "failing-services")
 STOP_REPORTS = Defect(

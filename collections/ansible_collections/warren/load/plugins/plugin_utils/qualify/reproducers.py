@@ -50,6 +50,7 @@ def is_matched(defect: Defect, cluster: Settings) -> bool:
     needs_real_workers = defect.of_worker or wanted.get("worker_kind") == "real"
     return (
         (_has_only_real_workers(cluster) or not needs_real_workers)
+        and (_has_only_hollow_workers(cluster) or wanted.get("worker_kind") != "hollow")
         and _workers(cluster) >= wanted.get("workers", 1)
         and len(cluster["manager_hosts"]) >= wanted.get("managers", 1)
         and cluster["services"] * cluster["replicas"] >= wanted.get("services", 1) * wanted.get("replicas", 1)
@@ -79,6 +80,10 @@ def _workers(cluster: Settings) -> int:
     if cluster["_embedded"]:
         return len(cluster["_network"]["workers"]) or cluster["hollow_workers"]
     return len(cluster["worker_hosts"]) + cluster["hollow_workers"]
+
+
+def _has_only_hollow_workers(cluster: Settings) -> bool:
+    return not cluster["container_hosts"] and not _has_only_real_workers(cluster)
 
 
 def _has_only_real_workers(cluster: Settings) -> bool:

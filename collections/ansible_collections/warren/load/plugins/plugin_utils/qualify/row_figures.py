@@ -53,7 +53,7 @@ def races(runs: Runs) -> str:
 
 
 def too_few_races(by_part: Mapping[str, Measurements]) -> str:
-    runs = [by_part[part] for part in (LOAD, SERVICES) if part in by_part]
+    runs = list(by_part.values())
     if any(run.defects[LOST_UPDATES.id].state == ABSENT for run in runs if LOST_UPDATES.id in run.defects):
         return ""
     return "other replies were wrong" if _wrong_replies(runs) else "too few pairs of writes were checked"

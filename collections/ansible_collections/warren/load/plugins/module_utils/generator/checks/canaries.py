@@ -26,6 +26,7 @@ from ...records.run_names import run_id_of_canary
 from ..polling.observing import Observer
 from ..polling.retries import Query, Retries
 from ..workload import REPLICATED, limit_fields
+from .pairings import REMOVE, SET_ENV, SET_IMAGE, Rivals
 from .writer import Writer
 from .writes import DELETE
 
@@ -38,7 +39,6 @@ if t.TYPE_CHECKING:
 
 MAX_AT_RISK = 300  # canaries around a fault; each costs v1.6.0's scheduler a scan of all containers
 NEW_IMAGE, NEW_ENV, RECREATE = "image", "env", "recreate"
-TWO_UPDATES, UPDATE_AND_DELETE = "updates", "deletes"  # the kinds of race
 VERSIONS = 3  # of a canary's image and environment, so that some updates return to an earlier one
 CONCURRENT_DELETES = 8
 DELETE_PASSES = 3
@@ -52,8 +52,9 @@ class Script(t.NamedTuple):
     number: int
     variant: int
     changes: list[str]
-    race: str | None
+    race: Rivals | None
     random: random.Random
+    replicas: int = 0
 
 
 def scripts(count: int, seed: int) -> Iterator[Script]:
@@ -66,7 +67,7 @@ def scripts(count: int, seed: int) -> Iterator[Script]:
         source.shuffle(drawn)
         changes = openings.pop(0) if openings else drawn
         variant = number if number % 3 == 1 or source.random() < 0.5 else 0
-        race = (TWO_UPDATES, UPDATE_AND_DELETE, None, UPDATE_AND_DELETE)[number % 4]
+        race = ((SET_IMAGE, SET_ENV), (SET_ENV, REMOVE), None, (SET_IMAGE, REMOVE))[number % 4]
         yield Script(number, variant, changes, race, random.Random(source.random()))
 
 
@@ -84,6 +85,8 @@ def bare_fields(name: str, variant: int = 0) -> Fields:
 def all_fields(name: str, script: Script, dialect: Dialect, *, own_cluster: bool) -> Fields:
     """Return the fields of a new canary. On a user's cluster, it claims no port and names no network."""
     variant = script.variant
+    if script.replicas:  # any other field could delay or undo its deployment
+        return {**bare_fields(name, variant), "replicas": script.replicas, "env": value(NEW_ENV, variant, 0)}
     fields: Fields = {
         **bare_fields(name, variant),
         **limit_fields(variant),

@@ -14,7 +14,7 @@ from ...api.schema import METHODS, message
 from ...records.events import Event, WriteAnswered, WriteSent
 from ...records.record import ABSENT
 from .ledger import Ledger
-from .writes import ACKNOWLEDGED, AMBIGUOUS, CREATE, DELETE, REFUSED, UPDATE
+from .writes import ACKNOWLEDGED, AMBIGUOUS, CREATE, DELETE, DEPLOY, REFUSED, UPDATE
 
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
@@ -25,7 +25,7 @@ if t.TYPE_CHECKING:
 
     Call = Callable[[str, t.Any], Awaitable[t.Any]]  # takes an RPC's name and a request, and raises WarrenError
 
-RPCS = {CREATE: "CreateService", UPDATE: "UpdateService", DELETE: "DeleteService"}
+RPCS = {CREATE: "CreateService", UPDATE: "UpdateService", DEPLOY: "UpdateServiceImage", DELETE: "DeleteService"}
 
 
 class WriteReply(t.NamedTuple):
@@ -38,6 +38,7 @@ class Writer:
     def __init__(self, reporter: Reporter, ledger: Ledger | None = None) -> None:
         self.ledger = ledger or Ledger()
         self._reporter = reporter
+        self._deploying: list[str] = []  # the keys of the accepted deploys
         self._clock_offset = time.time() - time.monotonic()
 
     def now(self) -> float:
@@ -47,7 +48,10 @@ class Writer:
     async def send(
         self, call: Call, kind: str, name: str, fields: Fields, service_id: str = "", manager: str = ""
     ) -> WriteReply:
-        """Send one write. A new service gets the reply's id if the reply has its name. Read it before using it."""
+        """Send one write. A new service gets the reply's id if the reply has its name. Read it before using it.
+
+        A deploy that Warren accepts may take effect at any time, until end_deploys() is called.
+        """
         method = RPCS[kind]
         request = message(METHODS[method].request)(**fields, **({} if kind == CREATE else {"id": service_id}))
         key = self.begin(kind, name, fields, service_id, manager)
@@ -57,6 +61,9 @@ class Writer:
             outcome = outcome_of(kind, error)
             self.end(key, outcome, error=str(error))
             return WriteReply(outcome, None, error)
+        if kind == DEPLOY:
+            self._deploying.append(key)
+            return WriteReply(ACKNOWLEDGED)
         is_ours = kind == CREATE and record is not None and record.name == name
         self.end(key, ACKNOWLEDGED, record.id if record and is_ours else "")
         return WriteReply(ACKNOWLEDGED, record)
@@ -71,6 +78,11 @@ class Writer:
     def end(self, key: str, outcome: str, service_id: str = "", error: str | None = None) -> None:
         self._enter(WriteAnswered(key=key, outcome=outcome, id=service_id, error=ABSENT if error is None else error))
 
+    def end_deploys(self) -> None:
+        """Enter that the accepted deploys must be in effect by now."""
+        while self._deploying:
+            self.end(self._deploying.pop(), ACKNOWLEDGED)
+
     def _enter(self, event: Event) -> None:
         self._reporter.event(event)
         event.t = self.now()
@@ -79,5 +91,5 @@ class Writer:
 
 def outcome_of(kind: str, error: WarrenError) -> str:
     # A follower that forwards a create or delete twice reports the effect of its first attempt as an error.
-    may_be_repeated = kind != UPDATE and isinstance(error, (NotFound, AlreadyExists))
+    may_be_repeated = kind in (CREATE, DELETE) and isinstance(error, (NotFound, AlreadyExists))
     return AMBIGUOUS if may_be_repeated or outcome_is_unknown(error) else REFUSED

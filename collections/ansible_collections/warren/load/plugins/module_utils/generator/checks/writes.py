@@ -22,6 +22,7 @@ if t.TYPE_CHECKING:
     from ..workload import Kind
 
 CREATE, UPDATE, DELETE = "create", "update", "delete"
+DEPLOY = "deploy"  # an update of the image that Warren accepts at once, and carries out later
 ACKNOWLEDGED, REFUSED, AMBIGUOUS = "acknowledged", "refused", "ambiguous"
 
 Period = tuple[float, float]  # includes its start, but not its end
@@ -161,7 +162,7 @@ class WrittenService:
         """Return a write and an overlapping update, if the record would be right with only the update applied."""
         pairs = list(itertools.pairwise(self._unrefused[1:]))
         for lost, update in pairs + [(second, first) for first, second in pairs]:
-            if update.kind != UPDATE or lost.sent >= update.answered or update.sent >= lost.answered:
+            if update.kind == DELETE or lost.sent >= update.answered or update.sent >= lost.answered:
                 continue
             applied_update = dataclasses.replace(update, outcome=ACKNOWLEDGED, answered=min(update.answered, moment))
             others = [write for write in self.writes if write not in (lost, update)]

@@ -63,6 +63,7 @@ class Options:
     _read_back: int = 0
     _own_cluster: bool = False
     _long_list: bool = False
+    _full_races: bool = False
     _seed: int = 0
 
     def __post_init__(self) -> None:
@@ -92,6 +93,7 @@ class Options:
             self._seed,
             own_cluster=self._own_cluster,
             long_list=self._long_list,
+            full_races=self._full_races and self.discard,
         )
 
     def owns(self, name: str) -> bool:

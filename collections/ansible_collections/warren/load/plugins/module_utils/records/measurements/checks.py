@@ -146,7 +146,7 @@ class Failing(Record):
 
 
 class RacingWrite(Record):
-    """Its times are in ms since the race's first write was sent."""
+    """Its times are in ms since the race's first write was sent. A deploy is ``answered`` when it had to show."""
 
     kind: str
     fields: Mapping[str, object]
@@ -169,13 +169,20 @@ class Race(Record):
 
 
 class Races(Record):
-    """How many races of two updates, and of an update and a delete, were checked, and how many lost a write."""
+    """How many races without a delete and with one were checked, and how many lost a write."""
 
     updates: Count = ABSENT
     deletes: Count = ABSENT
+    pairings: Counts = ABSENT  # the races of each two RPCs
+    too_few: Sequence[str] = ABSENT  # the build's pairings with too few races to rule out a loss
     lost: Count = ABSENT
     wrong_replies: Count = ABSENT
     examples: Sequence[Race] = ABSENT
+
+
+class NodeReadBack(Record):
+    lives: NodeCount = ABSENT  # how many nodes were read back after every write
+    replies: Replies = ABSENT
 
 
 class ReadBack(Record):
@@ -187,6 +194,7 @@ class ReadBack(Record):
     lives: CreationCount = ABSENT  # how many were read back after every write; 0 if a list was missing or too short
     removed: bool = ABSENT  # whether all canaries are gone again
     races: Races = ABSENT
+    nodes: NodeReadBack = ABSENT
     replies: Replies = ABSENT
 
 

@@ -10,10 +10,10 @@ from collections.abc import Iterator, Mapping
 
 from ....module_utils.api.known_defects import LOST_UPDATES
 from ....module_utils.generator.checks.writer import RPCS
-from ....module_utils.generator.checks.writes import DELETE
+from ....module_utils.generator.checks.writes import DELETE, DEPLOY
 from ....module_utils.judge.model import as_dict
 from ....module_utils.node.faults.fault_kinds import FATAL, POWER_LOSS
-from ....module_utils.records.measurements.checks import Race
+from ....module_utils.records.measurements.checks import Race, RacingWrite
 from ....module_utils.text.units import all_of, pluralize
 from ...results.model import Terms
 from ..findings.evidence import NOTICE, Evidence, Finding, about
@@ -77,14 +77,14 @@ def lost_updates(evidence: Evidence) -> Iterator[Finding]:
 
 
 def _describe_race(race: Race) -> Iterator[str]:
-    writes = [
-        f"{RPCS[write.kind]} {_describe_fields(write.fields)}".strip()
-        + f" ({write.outcome}, {write.sent} to {write.answered} ms)"
-        for write in race.writes
-    ]
-    yield f"{' and '.join(writes)}."
+    yield f"{' and '.join(map(_describe_write, race.writes))}."
     lead_in = "The deleted service came back: " if any(write.kind == DELETE for write in race.writes) else ""
     yield f"{lead_in}GetService then returned {_describe_fields(race.record or {})}."
+
+
+def _describe_write(write: RacingWrite) -> str:
+    times = f"sent at {write.sent}" if write.kind == DEPLOY else f"{write.sent} to {write.answered}"
+    return f"{RPCS[write.kind]} {_describe_fields(write.fields)}".strip() + f" ({write.outcome}, {times} ms)"
 
 
 def _describe_fields(fields: Mapping[str, object]) -> str:

@@ -13,6 +13,7 @@ from collections import defaultdict
 from ....module_utils.generator.checks import container_history
 from ....module_utils.generator.checks.fields import CANARY_VARIABLES
 from ....module_utils.generator.checks.ledger import Ledger
+from ....module_utils.generator.checks.writer import RPCS
 from ....module_utils.generator.checks.writes import ACKNOWLEDGED, CREATE, DELETE, UPDATE
 from ....module_utils.generator.polling.record_watch import RecordState
 from ....module_utils.records import events as ev
@@ -192,7 +193,7 @@ def _write_entries(service: WrittenService, wrong_fields: Collection[str]) -> It
 def _rpc(service: WrittenService, write: Write) -> str | None:
     """Return the RPC of a write, or None for one of the user's tasks."""
     if write.kind != UPDATE:
-        return "CreateService" if write.kind == CREATE else "DeleteService"
+        return RPCS[write.kind]
     if None in write.fields.values():
         return None
     return "UpdateServiceImage" if "image" in write.fields and not service.is_canary else "UpdateService"

@@ -8,26 +8,37 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils.api import known_defects as known
+from ....module_utils.generator.checks import pairings
+from ....module_utils.text.units import pluralize
 from .evidence import MeasuredRun, Rule, Sighting, share
 
 if t.TYPE_CHECKING:
-    pass
-
-# v1.6.0 loses one of two updates nearly always, and a delete beside an update in four races of ten.
-MIN_UPDATE_RACES, MIN_DELETE_RACES = 3, 10
+    from ....module_utils.records.measurements.checks import Race
 
 
 def _lost_updates(run: MeasuredRun) -> Sighting | None:
-    """Seen if one of two overlapping writes to a canary had no effect. Absent if enough races lost none.
+    """Seen if one of two overlapping writes to a canary had no effect. Absent if enough of every pairing lost none.
 
     A manager with stale reads or early replies can look the same, or hide it.
     """
     races = run.measurements.defect_signs.races
-    updates, deletes, lost = races.updates or 0, races.deletes or 0, races.lost or 0
-    sighting = share(lost, max(lost, updates + deletes), "race", "lost a write")
-    if races.wrong_replies:
-        return sighting._replace(doubt="other replies were wrong") if sighting and lost else None
-    return sighting if lost or (updates >= MIN_UPDATE_RACES and deletes >= MIN_DELETE_RACES) else None
+    count, lost = (races.updates or 0) + (races.deletes or 0), races.lost or 0
+    sighting = share(lost, max(lost, count), "race", "lost a write")
+    if sighting is None:
+        return None
+    doubt = "other replies were wrong" if races.wrong_replies else ""
+    if lost:
+        return sighting._replace(doubt=doubt, example=next(map(_example, races.examples), ""))
+    if races.too_few and not doubt:
+        doubt = f"too few were of {races.too_few[0]}"
+    if doubt:
+        return sighting._replace(doubt=doubt) if run.reproduces == known.LOST_UPDATES.id else None
+    note = f"{sighting.note}, in {pluralize(len(races.pairings), 'pairing')} of RPCs"
+    return sighting._replace(note=note) if races.pairings else None
+
+
+def _example(race: Race) -> str:
+    return f"{pairings.name(write.kind for write in race.writes)} on {race.service}"
 
 
 RULES: dict[known.Defect, Rule] = {

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from ....module_utils.api.known_defects import LOST_UPDATES
 from ....module_utils.records.run_names import seed_of
 from ...phases.rollout import stop_timeout
 from .. import service_values
@@ -39,6 +40,7 @@ def clean_up(run: Run, host: StageHost) -> Result:
         "_read_back": run.schedule.creates_read_back if state.plan and not faults.still_active(run) else None,
         "_own_cluster": settings["ours"],
         "_long_list": run.schedule.run["long_list"],
+        "_full_races": _rules_out_lost_updates(run),
         "_seed": seed_of(run.id, settings["seed"]),
     }
     try:
@@ -73,6 +75,12 @@ def _lost_its_managers(run: Run) -> bool:
     """Return whether faults have left no manager in a sandbox that is removed with all that the run created."""
     is_temporary = run.settings["_embedded"] and run.owns_cluster
     return is_temporary and set(faults.killed(run)).issuperset(run.settings["manager_hosts"])
+
+
+def _rules_out_lost_updates(run: Run) -> bool:
+    """Return whether the run is asked about the defect. On a build without it, the answer takes a scheduler cycle."""
+    is_asked = run.schedule.run["long_list"] or LOST_UPDATES.id in run.settings["fixed"]
+    return is_asked and not run.fault and run.settings["_reproduces"] in ("", LOST_UPDATES.id)
 
 
 def _deadline(run: Run) -> float:

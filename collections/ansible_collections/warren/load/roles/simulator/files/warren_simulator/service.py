@@ -399,11 +399,7 @@ class Service:
             if container.desired_state == "running"
         ]
         if old_containers:
-            updated = message("Service")()
-            updated.CopyFrom(service)
-            updated.image = image
-            set_time(updated.updated_at, time.time_ns())
-            await self.manager.try_commit_all([("put", "services", updated.SerializeToString())])
+            await self._set_image(service_id, image)
             batch_size = max(1, service.update_config.parallelism)
             for offset in range(0, len(old_containers), batch_size):
                 batch = old_containers[offset : offset + batch_size]
@@ -415,6 +411,16 @@ class Service:
         self.manager.metrics.observe_deployment(
             strategy, "success" if old_containers else "failed", time.perf_counter() - start
         )
+
+    async def _set_image(self, service_id: str, image: str) -> None:
+        async with self._service_turn():
+            if (service := self.store.services.get(service_id)) is None:
+                return
+            updated = message("Service")()
+            updated.CopyFrom(service)
+            updated.image = image
+            set_time(updated.updated_at, time.time_ns())
+            await self.manager.try_commit_all([("put", "services", updated.SerializeToString())])
 
     async def _await_replicas(self, service_id: str) -> None:
         """Wait until all of the service's containers are running, or the service is deleted."""
