@@ -37,6 +37,7 @@ class Managers:
     def __init__(self, count=3):
         self.hosts = {f"m{number}": f"127.0.0.{number}" for number in range(1, count + 1)}
         self.leader, self.dead, self.services, self.most = "m1", set(), {}, 0
+        self.nodes = {}
         self._ids = itertools.count()
 
     async def connect(self, monkeypatch, endpoint=None):
@@ -85,6 +86,8 @@ class Managers:
             raft = {name: f"{host}:7946" for name, host in self.hosts.items()}
             servers = [{"id": name, "address": address} for name, address in raft.items()]
             return {"leader_id": self.leader, "leader_addr": raft.get(self.leader), "servers": servers}
+        if "Node" in method or method == "Heartbeat":
+            return self.answer_about_nodes(method, request)
         if method == "CreateService":
             service = {"id": f"s{next(self._ids)}", "replicas": 0, **fields_of(request)}
             await self.write(manager, service["id"], service)
@@ -98,6 +101,17 @@ class Managers:
         elif method.startswith(("Get", "Update")):
             return {"service": self.find(request)}
         return {"services": self.services.values()} if method == "ListServices" else {}
+
+    def answer_about_nodes(self, method, request):
+        if method == "RegisterNode":
+            self.nodes[request.id] = fields_of(request)
+        if method == "RemoveNode":
+            self.nodes.pop(request.id, None)
+        if method in ("RegisterNode", "GetNode"):
+            if request.id not in self.nodes:
+                raise status("NOT_FOUND", "not found")
+            return {"node": self.nodes[request.id]}
+        return {"nodes": self.nodes.values()} if method == "ListNodes" else {}
 
     def find(self, request):
         if getattr(request, "id", "") in self.services:

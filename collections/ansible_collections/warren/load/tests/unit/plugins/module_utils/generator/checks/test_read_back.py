@@ -13,14 +13,22 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
+from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, message
+from ansible_collections.warren.load.plugins.module_utils.generator.checks import node_canaries, pairings
+from ansible_collections.warren.load.plugins.module_utils.generator.checks.writer import RPCS
 from ansible_collections.warren.load.plugins.module_utils.generator.engine import loop
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import cleanup
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
-from ansible_collections.warren.load.plugins.module_utils.records.run_names import new_canary_name, new_run_id
+from ansible_collections.warren.load.plugins.module_utils.records.run_names import (
+    new_canary_name,
+    new_run_id,
+    run_id_of_node,
+)
 from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.module_utils.records.step import StepRecord
+from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.replies import reply_totals
 from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.rpcs import rpc_totals
 from ansible_collections.warren.load.plugins.plugin_utils.measure.defects import observe, signs
 from ansible_collections.warren.load.plugins.plugin_utils.plan.expansion import built_in_steps
@@ -29,7 +37,7 @@ from ansible_collections.warren.load.tests.confusion.worlds import rows
 from ansible_collections.warren.load.tests.support import replicated_warren
 from ansible_collections.warren.load.tests.support.observations import observations_of
 from ansible_collections.warren.load.tests.support.process_measures import mark_cpu_shortages
-from ansible_collections.warren.load.tests.support.replicated_warren import Managers, status
+from ansible_collections.warren.load.tests.support.replicated_warren import Managers, fields_of, status
 from ansible_collections.warren.load.tests.support.virtual_clock import VirtualClock
 
 RUN_ID = new_run_id()
@@ -495,7 +503,8 @@ class LockedUpdates(Locked):
 @pytest.mark.parametrize("code", ["", "ABORTED", "FAILED_PRECONDITION", "UNKNOWN"])
 def test_a_build_may_serialize_overlapping_writes_or_refuse_one(clean_up, code):
     found, problems = clean_up(Locked(code), _read_back=20)
-    assert (found["defect"]["state"], found["defect"]["of"]) == ("absent", 15)
+    races = found["read_back"]["races"]
+    assert (races["updates"], races["deletes"], races["lost"], found["defect"]["state"]) == (5, 10, 0, "not tested")
     assert (found["read_back"]["replies"]["wrong"], found["refused"], problems) == (0, 0, [])
 
 
@@ -612,3 +621,144 @@ def test_a_long_list_waits_for_a_slow_manager_or_is_no_evidence(clean_up, monkey
 def test_a_single_canary_is_counted_in_numbers(clean_up):
     found, _problems = clean_up(Managers(), _read_back=1)
     assert [repr(found["read_back"][name]) for name in ("creates", "missed")] == ["1", "0"]
+
+
+class Deploying(Locked):
+    """Each service with replicas has a container. A deploy is answered at once, and carried out after ``delay``.
+
+    ``unlocked`` has the RPCs, and the fields of UpdateService, whose writes take no turn.
+    """
+
+    def __init__(self, *unlocked, delay=0.0):
+        super().__init__()
+        self.unlocked, self.delay, self.deploys = set(unlocked), delay, []
+
+    async def answer(self, manager, method, request):
+        if method == "ListContainers":
+            placed = (service_id for service_id, service in self.services.items() if service["replicas"])
+            return {"containers": [{"id": key, "service_id": key, "desired_state": "running"} for key in placed]}
+        if method == "UpdateServiceImage":
+            self.deploys.append(asyncio.ensure_future(self.deploy(request)))
+            return {}
+        is_unlocked = method in self.unlocked or (method == "UpdateService" and self.unlocked & set(fields_of(request)))
+        return await (Managers if is_unlocked else Locked).answer(self, manager, method, request)
+
+    async def deploy(self, request):
+        await asyncio.sleep(self.delay + 0.001)
+        early = self.services.get(request.id)
+        async with asyncio.Lock() if "UpdateServiceImage" in self.unlocked else self.locks[request.id]:
+            service = early if "the deploy's read" in self.unlocked else self.services.get(request.id)
+            if service and service["replicas"]:
+                await self.write("m1", request.id, service | {"image": request.image})
+
+
+FULL = {"_read_back": 4, "_full_races": True, "discard": True}
+
+
+def test_every_rpc_that_writes_a_service_is_raced_in_every_pairing_or_left_out_with_a_reason():
+    writing = {name for name, method in METHODS.items() if method.write and "Service" in name}
+    raced = {RPCS[change.kind] for rivals in pairings.ALL_RIVALS for change in rivals}
+    assert writing - raced == {name for name, reason in pairings.NOT_RACED.items() if reason}
+    sent = Counter()
+    for rivals, count in pairings.ALL_RIVALS.items():
+        sent[pairings.name(change.kind for change in rivals)] += count
+    needed = pairings.needed(deploys=True)
+    assert len(needed) == len(raced) * (len(raced) + 1) // 2
+    assert all(sent[name] > count for name, count in needed.items())
+
+
+@pytest.mark.parametrize("delay", [0.0, 20.0])
+def test_a_build_that_locks_every_write_is_free_of_the_defect_however_late_it_deploys(clean_up, delay):
+    managers = Deploying(delay=delay)
+    found, problems = clean_up(managers, **FULL)
+    assert (found["defect"]["state"], len(found["read_back"]["races"]["pairings"])) == ("absent", 6)
+    assert (found["read_back"]["replies"]["wrong"], found["refused"], problems, managers.services) == (0, 0, [], {})
+
+
+@pytest.mark.parametrize(
+    ("unlocked", "kind"),
+    [
+        ("UpdateServiceImage", "deploy"),
+        ("the deploy's read", "deploy"),
+        ("replicas", "update"),
+        ("DeleteService", "delete"),
+    ],
+)
+def test_a_half_done_lock_is_seen(clean_up, unlocked, kind):
+    managers = Deploying(unlocked)
+    found, _problems = clean_up(managers, **FULL)
+    assert (found["defect"]["state"], found["read_back"]["replies"]["wrong"], managers.services) == ("seen", 0, {})
+    examples = found["read_back"]["races"]["examples"]
+    assert all(kind in (write["kind"] for write in example["writes"]) for example in examples)
+
+
+def test_a_build_without_deploys_needs_only_its_own_pairings(clean_up):
+    class Older(Deploying):
+        async def answer(self, manager, method, request):
+            if method == "UpdateServiceImage":
+                raise status("UNIMPLEMENTED", "unknown method")
+            return await super().answer(manager, method, request)
+
+    found, _problems = clean_up(Older(), **FULL)
+    assert (found["defect"]["state"], found["refused"]) == ("absent", 0)
+    assert len(found["read_back"]["races"]["pairings"]) == 3
+
+
+def test_deploys_that_never_take_effect_prove_nothing(clean_up):
+    class Idle(Deploying):
+        async def deploy(self, request):
+            return None
+
+    found, problems = clean_up(Idle(), **FULL)
+    assert found["defect"]["state"] == "not tested"
+    assert problems == ["UpdateServiceImage was not raced, because alone it had no effect"]
+
+
+@pytest.mark.parametrize(("unlocked", "options"), [(["UpdateService"], {}), ([], {"discard": False})])
+def test_no_canary_gets_a_container_once_a_write_is_lost_or_if_the_cluster_stays(clean_up, unlocked, options):
+    managers = Deploying(*unlocked)
+    found, _problems = clean_up(managers, **FULL | options)
+    assert (managers.deploys, found["defect"]["state"]) == ([], "seen" if unlocked else "not tested")
+
+
+def editing_nodes(rpc, edit):
+    class Editing(Managers):
+        def answer_about_nodes(self, method, request):
+            reply = super().answer_about_nodes(method, request)
+            if method == rpc:
+                self.nodes = {key: edit(node) for key, node in self.nodes.items()}
+            return reply
+
+    return Editing()
+
+
+def test_a_node_canary_has_every_field_of_a_registration():
+    request = message("RegisterNodeRequest")(**node_canaries.fields(RUN_ID, 0))
+    for record in (request, request.resources):
+        assert fields_of(record).keys() == set(record.DESCRIPTOR.fields_by_name)
+    assert run_id_of_node(request.id) == RUN_ID
+
+
+@pytest.mark.parametrize("rpc", ["RegisterNode", "Heartbeat"])
+@pytest.mark.parametrize("field", ["role", "address", "resources", "labels"])
+def test_a_node_that_loses_a_field_is_a_wrong_reply(clean_up, rpc, field):
+    managers = editing_nodes(rpc, lambda node: without(node, field))
+    found, _problems = clean_up(managers, _read_back=1, _own_cluster=True)
+    replies = reply_totals([load(StepRecord, {"measurements": found})])
+    assert re.match(rf"After {rpc} of xwl-\S+, GetNode returned {field}\S* \S+ instead of", replies["examples"][0])
+    assert managers.nodes == {}
+
+
+def test_a_node_may_get_further_labels(clean_up):
+    managers = editing_nodes("RegisterNode", lambda node: node | {"labels": {**node["labels"], "os": "linux"}})
+    nodes = clean_up(managers, _read_back=1, _own_cluster=True)[0]["read_back"]["nodes"]
+    assert (nodes["lives"], nodes["replies"]["wrong"]) == (3, 0)
+
+
+@pytest.mark.parametrize(("own_cluster", "services"), [(False, {}), (True, {"shop": SHOP})])
+def test_no_node_is_registered_beside_the_services_of_a_user(clean_up, own_cluster, services):
+    registered = []
+    managers = editing_nodes("RegisterNode", lambda node: registered.append(node) or node)
+    managers.services |= services
+    clean_up(managers, _read_back=1, _own_cluster=own_cluster)
+    assert registered == []
