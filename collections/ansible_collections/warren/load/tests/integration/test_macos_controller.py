@@ -65,7 +65,7 @@ except PermissionError:
 @pytest.mark.parametrize(
     "call",
     [
-        "supervision._signal(zombie.pid, signal.SIGKILL, group=True)",
+        "supervision.signal_process(zombie.pid, signal.SIGKILL, group=True)",
         "Limactl._kill(zombie)",
     ],
 )

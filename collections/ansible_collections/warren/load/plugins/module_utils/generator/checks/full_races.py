@@ -52,7 +52,7 @@ class FullRaces:
         immediate = [script for script in scripts if not script.replicas]
         await self._for_each([*deploying, *immediate], self._lifecycles.create)
         await self._for_each(self._alive(immediate), self._race_and_read)  # while the scheduler places the others
-        if deploying:
+        if deploying and not self._lifecycles.readings.raced:
             await self._race_deploys(*await self._placed(deploying))
 
     def _script(self, number: int, rivals: Rivals | None) -> Script:

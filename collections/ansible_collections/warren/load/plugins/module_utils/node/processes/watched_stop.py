@@ -51,7 +51,8 @@ def stop(pid_file: str, log_file: str, *, shares_socket_path: bool = True) -> Wa
     ending = _panic(node.name, log.after(), seconds)
     if not has_exited:
         cpu, cpu_wait = (round((now - then) / seconds, 3) for then, now in zip(usage_before, _usage(node.pid)))
-        killed = _kill(node, log, seconds) | Ending(cpu=cpu, cpu_wait=cpu_wait)
+        killed = _kill(node, log, seconds)
+        killed.cpu, killed.cpu_wait = cpu, cpu_wait
         ending = ending or killed
     return log.describe(ending)
 

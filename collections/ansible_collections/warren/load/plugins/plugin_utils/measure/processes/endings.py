@@ -13,6 +13,7 @@ from ....module_utils.judge.cause_evidence import has_late_heartbeats
 from ....module_utils.node.faults.fault_kinds import FATAL
 from ....module_utils.records.measurements.endings import KILLED, Ending, Endings
 from ....module_utils.records.measurements.tree import Measurements
+from ....module_utils.records.shapes import load
 from ....module_utils.stats.starvation import is_starved
 from ..faults.fault_exits import stays_down
 
@@ -39,4 +40,4 @@ def _with_excuse(ending: Ending, run: Measurements, *, lost_a_host: bool) -> End
         Fact.HOST_LOST: lost_a_host,
     }
     decision = blame.decide(blame.SLOW_STOP if ending.how == KILLED else blame.PANIC_AT_STOP, blame.holding(facts))
-    return ending | Ending(excuse=decision.cause) if decision.party is blame.TEST_BED else ending
+    return load(Ending, {**ending, "excuse": decision.cause}) if decision.party is blame.TEST_BED else ending

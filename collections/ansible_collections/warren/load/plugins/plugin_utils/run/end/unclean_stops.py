@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ....module_utils.records.measurements.endings import Ending, WatchedStop
+from ....module_utils.records.measurements.endings import WatchedStop
 from ....module_utils.records.shapes import load
 from ..run import Run
 from . import log_keeping
@@ -20,7 +20,8 @@ def record(run: Run) -> bool:
     """Return whether there are any. A cluster that did not come up has its own verdict."""
     stops = dict(_stops(run)) if run.state.plan else {}
     for node, stop in stops.items():
-        run.state.endings[node] = stop.ending | Ending(node=node)
+        stop.ending.node = node
+        run.state.endings[node] = stop.ending
     log_keeping.keep_after_stop(run, stops)
     return bool(stops)
 

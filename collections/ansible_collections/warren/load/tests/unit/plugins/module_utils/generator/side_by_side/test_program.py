@@ -15,6 +15,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.generator.side_by_side import round_load, trace
 from ansible_collections.warren.load.plugins.module_utils.generator.side_by_side.side import Side
+from ansible_collections.warren.load.plugins.module_utils.node.processes import watched_stop
 from ansible_collections.warren.load.plugins.plugin_utils.compare import sizes
 from ansible_collections.warren.load.plugins.plugin_utils.compare.compared_measures import readings
 from ansible_collections.warren.load.plugins.plugin_utils.compare.reports import two_sets
@@ -128,6 +129,24 @@ def test_one_other_crash_is_shown_with_its_stack_and_blamed_on_its_side(tmp_path
         assert any(panics.FRAME in "".join(problem.stack) for problem in report.problems) == (name == "new")
         assert panics.FRAME in banner.render(banner.report_lines(report))
         assert name == "base" or panics.FRAME in report.suite.cases[-1].text
+
+
+def test_a_manager_that_panics_at_its_stop_fails_its_side_and_keeps_its_log(tmp_path, monkeypatch):
+    def answer(spec):
+        (side,) = (side for side in spec["sides"] if side["name"] == "new")
+        side["binary"] = "warren"
+        return {"sides": on_loopback(spec, lambda phase, sides: None)}
+
+    monkeypatch.setattr(watched_stop._Log, "after", lambda _log: panics.OTHER)
+    comparison = Comparison(tmp_path, answer, **QUICK)
+    documents = comparison.play()
+    base, new = documents["base"], documents["new"]
+    assert (failed(base), failed(new)) == (set(), {"clean-stop"})
+    (log,) = comparison.series.folder.glob("new/*/logs/*.log")
+    assert log.read_text().endswith(panics.OTHER)
+    report = two_sets.report(*(RunSet([side], folders=[tmp_path]) for side in (base, new)), 5)
+    assert report.verdict == "fails"
+    assert panics.FRAME in banner.render(banner.report_lines(report))
 
 
 def test_a_manager_that_dies_once_it_seemed_ready_crashed_at_start_up(tmp_path, monkeypatch):

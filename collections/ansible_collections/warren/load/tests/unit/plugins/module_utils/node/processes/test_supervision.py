@@ -167,8 +167,8 @@ def test_whoever_has_the_port_cannot_write_on_the_screen() -> None:
 def test_a_program_that_survives_sigkill_is_not_said_to_be_gone(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     supervision.start(program(folder))
     with monkeypatch.context() as deaf:
-        deaf.setattr(supervision, "_signal", lambda *_what, **_how: None)
-        deaf.setattr(supervision, "POLL", 0.001)
+        deaf.setattr(supervision, "signal_process", lambda *_what, **_how: None)
+        deaf.setattr(supervision, "KILL_SECONDS", 0.1)
         with pytest.raises(SupervisionError, match=r"node cannot be stopped: process [0-9]+ survived SIGKILL"):
             supervision.stop(str(folder / "n/pid.json"), 0.0)
     assert supervision.running_record(str(folder / "n/pid.json")) is not None
