@@ -13,6 +13,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.generator.side_by_side import namespaces
 from ansible_collections.warren.load.plugins.module_utils.node.inspection import programs
+from ansible_collections.warren.load.plugins.plugin_utils.plan.scenario_files import REPRODUCERS
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster import sandbox_network
 from ansible_collections.warren.load.tests.support.plays import ROOT, Place
 from ansible_collections.warren.load.tests.support.worlds import free_ports
@@ -43,6 +44,45 @@ def test_one_part_on_the_simulator(place):
     assert "dead-container: A dead container is replaced" in (place.results / "junit.xml").read_text()
     assert f"warren.load verdict: {summary['verdict']}" in play.output
     assert "WARNING" not in play.output
+
+
+def answers(place):
+    return {answer["id"]: answer["state"] for answer in scorecard(place)[0]["defects"]}
+
+
+@pytest.mark.parametrize(
+    ("settings", "state", "code"),
+    [
+        ({}, "seen", 0),
+        pytest.param({"warren_load_fixed": "records"}, "seen", 2, marks=pytest.mark.long),
+        pytest.param({"warren_load_repairs": "records"}, "absent", 0, marks=pytest.mark.long),
+    ],
+    ids=["seen", "listed", "repaired"],
+)
+def test_a_reproducer_on_the_simulator(place, settings, state, code):
+    play = place.start("qualify", part="records", scale="massive", warren_load_clock_factor=3, **settings)
+    assert play.wait() == code, play.output
+    place.wait_until_gone()
+    assert answers(place)["records"] == state
+    assert f"records  {state}: " in play.output
+    assert "WARNING" not in play.output
+
+
+@pytest.mark.long
+@pytest.mark.skipif(not WARREN, reason="WARREN_BINARY does not name a real Warren")
+@pytest.mark.parametrize("defect", sorted(path.stem for path in REPRODUCERS.glob("*.yml")))
+def test_a_reproducer_answers_on_a_real_warren(place, tmp_path, defect):
+    """WARREN_BINARY may be any build, so either answer will do. One that is not listed as fixed is never red."""
+    if obstacle := sandbox_network.machine_obstacle():
+        pytest.skip(f"real containers need {obstacle.need}")
+    networks = tmp_path / "networks"
+    play = place.start("qualify", part=defect, warren_load_binary=WARREN, warren_load_netns_directory=str(networks))
+    code = play.wait(within=1200)
+    if f"part names {defect}, which cannot run" in play.output:
+        pytest.skip(f"WARREN_BINARY cannot test {defect}")
+    assert code == 0, play.output
+    place.wait_until_gone()
+    assert (answers(place)[defect] in ("seen", "absent"), networks.exists()) == (True, False)
 
 
 @pytest.mark.long
