@@ -137,8 +137,7 @@ def _why_nothing_failed(
     elif problems and verdict != "inconclusive":
         place = f"the {named(names)}" if names else "the scorecard"
         trouble = f"{place} had {pluralize(len(problems), 'problem')}."
-        if rows or names:
-            yield f"No row failed, but {trouble}" if rows else trouble.capitalize()
+        yield f"No row failed, but {trouble}" if rows else trouble.capitalize()
     else:
         if rows:
             yield f"No row failed, and {sum(row.state == PASSED for row in rows)} of {len(rows)} passed."
