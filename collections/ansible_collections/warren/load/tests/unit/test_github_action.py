@@ -217,6 +217,7 @@ def runner_without(job, folder, missing, apt="exit 0"):
         (QUALIFY, {"runc"}, ["runc"]),
         (QUALIFY | {"settings": "part=load,hybrid"}, {"runc"}, ["runc"]),
         (QUALIFY | {"settings": "part=load,worker-loss,records"}, RUNTIME, []),
+        (QUALIFY | {"settings": "part=orphans"}, {"runc"}, ["runc"]),
         (QUALIFY | {"worker-kind": "hollow"}, RUNTIME, []),
         (REAL | {"inventory": "lima"}, RUNTIME, []),
     ],

@@ -15,6 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.run.begin import check
 from ansible_collections.warren.load.plugins.plugin_utils.run.stage_host import StageError
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster import sandbox_network
 from ansible_collections.warren.load.tests.support import qualifications
+from ansible_collections.warren.load.tests.support.documented import DOCS, commands
 from ansible_collections.warren.load.tests.support.qualifications import begun, names, refusal, setting
 from ansible_collections.warren.load.tests.support.runs import FakeHost, make_run
 
@@ -58,6 +59,15 @@ def test_every_reproducer_plans(plan, monkeypatch, name):
     assert (part.name, part.tests) == (name, (name,))
     assert part.does[0].islower()
     assert not part.does.endswith(".")
+
+
+@pytest.mark.parametrize("page", ["known-defects.md", "guide-developers.md"])
+def test_the_commands_of_the_manual_test_the_defects_that_they_name(plan, page):
+    for command in commands(DOCS / page, "sudo", "qualify.yml"):
+        given = dict(word.split("=", 1) for word in command[4::2])
+        fixed = given.get("warren_load_fixed", "")
+        found = plan(only=parts.parse_names(given.get("part")), fixed=fixed)
+        assert all(map(found.deciders, (given.get("part") or fixed).split(","))), command
 
 
 def test_its_settings_win_and_the_load_of_the_user_stays_out(plan, declare):
