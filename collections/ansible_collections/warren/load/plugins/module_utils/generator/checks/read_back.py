@@ -53,6 +53,9 @@ class _Attempt:
         """Whether the build has deploys, unless it is known not to."""
         return self.full_races is None or self.full_races.deploys
 
+    def wrong_replies(self) -> list[readings.WrongReply]:
+        return self.lifecycles.readings.judged(led_throughout=self.led_throughout)
+
     async def run(self, scripts: list[Script], create_seconds: float) -> None:
         lifecycles, led_before = self.lifecycles, False
         try:
@@ -121,7 +124,7 @@ async def _count_timeouts(cluster: Cluster, leader_id: str, errors: list[WarrenE
 
 def _summary(attempts: list[_Attempt], min_listed: int, reporter: Reporter, *, removed: bool) -> ReadBack:
     """Return the counts of the last attempt, with the wrong replies of all."""
-    wrong = [reply for one in attempts for reply in one.lifecycles.readings.judged(led_throughout=one.led_throughout)]
+    wrong = [reply for attempt in attempts for reply in attempt.wrong_replies()]
     answered = sum(attempt.lifecycles.readings.count for attempt in attempts)
     unjudged = sum(len(attempt.lifecycles.readings.wrong) for attempt in attempts) - len(wrong)
     counts: Counter[str] = Counter()
