@@ -164,7 +164,7 @@ def _reconnect(run: MeasuredRun) -> Sighting | None:
         return Sighting(0, 0, f"{step.worker} made {attempts}", doubt)
     if step.longest_wait >= LONG_BACK_OFF:
         return Sighting(1, step.attempts, f"{step.worker} waited {step.longest_wait:.0f} s or more between attempts")
-    note = f"{step.worker} made {attempts} in {step.duration:.0f} s, and waited {step.longest_wait:.0f} s at most"
+    note = f"{step.worker} made {attempts} in {step.duration:.0f} s, and never waited {LONG_BACK_OFF:.0f} s"
     return Sighting(0, step.attempts, note)
 
 
