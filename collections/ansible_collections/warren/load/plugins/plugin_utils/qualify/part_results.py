@@ -11,6 +11,8 @@ from pathlib import Path
 
 from ...module_utils.api.known_defects import DEFECTS, NOT_TESTED
 from ...module_utils.judge.blame import NO_LIMITS
+from ...module_utils.judge.cause_table import MATTER_OF_DEGREE
+from ...module_utils.judge.causes import Causes
 from ...module_utils.judge.model import Judgement, RunVerdict
 from ...module_utils.judge.rows import ObjectiveError
 from ...module_utils.records.measurements.tree import Measurements
@@ -114,12 +116,17 @@ def read_part(series: Series, attempt: Attempt) -> PartResult:
 
 
 def _only_lacks_other_evidence(defect: str, document: Results) -> bool:
-    """Return whether a reproducer has answered and missed nothing. It owes no verdict but that answer."""
+    """Return whether a reproducer has answered, and Warren missed nothing. It owes no verdict but that answer.
+
+    So it does not matter if a busy host spoiled one of its times.
+    """
     judgement, answer = document["judgement"], document["measurements"].defects.get(defect)
-    if answer is None or answer.state == NOT_TESTED:
+    if answer is None or answer.state == NOT_TESTED or document["audit"].test_bed:
         return False
-    seems_to_miss = any(row.get("failing") for row in judgement["objectives"] if row["verdict"] == "inconclusive")
-    return judgement["verdict"] in ("inconclusive", "not judged") and not seems_to_miss
+    rows, table = judgement["objectives"], Causes(document["measurements"])
+    seems_to_miss = any(row.get("failing") for row in rows if row["verdict"] == "inconclusive")
+    spoiled_count = any(MATTER_OF_DEGREE not in table.miss(row).traits for row in rows if row["verdict"] == "invalid")
+    return judgement["verdict"] in ("inconclusive", "not judged", "invalid") and not (seems_to_miss or spoiled_count)
 
 
 def _can_show_leaks(document: Results) -> bool:

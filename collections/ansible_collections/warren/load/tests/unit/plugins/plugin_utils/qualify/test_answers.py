@@ -115,6 +115,13 @@ def test_only_the_effects_of_the_defect_are_excused(alone, monkeypatch, state, e
     assert stored.outcome()[0] == verdict
 
 
+@pytest.mark.parametrize(("objective", "verdict"), [("api-latency-p99", "pass"), ("process-stability", "invalid")])
+def test_a_busy_host_may_spoil_a_time_of_a_reproducer_but_no_count(alone, objective, verdict):
+    stored = alone("absent")
+    stored.miss(DEFECT, objective, "invalid")
+    assert stored.outcome()[0] == verdict
+
+
 def test_only_its_reproducer_excuses_a_defect_without_a_bound(green, monkeypatch):
     explains(monkeypatch, "crash")
     green.runs["load"]["measurements"]["defects"][DEFECT] = {"state": "seen", "note": ""}
