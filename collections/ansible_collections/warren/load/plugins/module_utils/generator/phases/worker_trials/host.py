@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import itertools
 import os
 import shlex
 import shutil
@@ -20,12 +21,20 @@ from pathlib import Path
 from ....node.containers import containers
 from ....node.netns.resources import CONTAINERD_ROOT
 from ....node.processes import identity, supervision
-from ....node.system import namespaces, process_table
+from ....node.system import namespaces, process_program, process_table
 
 # The host's only private folder that can hold the layers of a container.
 EMBEDDED_FOLDER = Path(CONTAINERD_ROOT, "embedded")
-# Warren writes the settings of its containerd to /etc, which the host shares with the machine.
-_OWN_ETC = 'mount -t overlay -o lowerdir=/etc,upperdir=etc,workdir=etc-work overlay /etc && exec "$@"'
+# Warren and its containerd write to these folders, which the host shares with the machine.
+_OWN_FOLDERS = """
+for name in etc opt; do
+    test -d /$name || continue
+    mkdir -p $name $name-work
+    mount -t overlay -o lowerdir=/$name,upperdir=$name,workdir=$name-work overlay /$name || exit
+done
+exec "$@"
+"""
+_EMBEDDED_NAME = b"binaries/containerd-linux-"  # in a build that has a containerd
 KILL_TIMEOUT = 30.0
 
 
@@ -57,6 +66,20 @@ def send(pid: int, number: signal.Signals) -> None:
         os.kill(pid, number)
 
 
+def is_containerd_relative() -> bool:
+    """Return whether a containerd was started with a relative path for its data."""
+    pids = (pid for pid, (name, _parent) in process_table.read_process_table().items() if name == "containerd")
+    options = (pair for pid in pids for pair in itertools.pairwise(process_table.command_line(pid)))
+    return any(name in ("--root", "--state") and not os.path.isabs(value) for name, value in options)
+
+
+def _write_stand_in(path: Path, config: str) -> None:
+    program = shutil.which("containerd") or "containerd"
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(f'#!/bin/sh\nexec {shlex.quote(program)} "$@" --config {shlex.quote(config)}\n', encoding="utf-8")
+    path.chmod(0o755)
+
+
 class Worker:
     """The worker's process. It starts again under its pid file, where the sampler and the cleanup find it."""
 
@@ -77,6 +100,7 @@ class Worker:
             ready_pattern="Worker is running",
             confirmed_later=True,
         )
+        self.has_own_containerd = bool(process_program.contains(record.pid, (_EMBEDDED_NAME,)))
         self.kills = 0
 
     def has_logged(self, text: str) -> bool:
@@ -99,18 +123,14 @@ class Worker:
     def start_embedded(self, data_folder: str, containerd_config: str) -> None:
         """Start the worker in EMBEDDED_FOLDER, and let it start its own containerd. Raises SupervisionError.
 
-        Warren unpacks no containerd if the data folder has a recent one. So the machine's can stand in, and a build
-        need not have one.
+        If the build has none, the machine's stands in: Warren unpacks nothing if the data folder has a recent one.
         """
-        stand_in = EMBEDDED_FOLDER / data_folder / "bin/containerd"
-        for folder in (stand_in.parent, EMBEDDED_FOLDER / "etc", EMBEDDED_FOLDER / "etc-work"):
-            folder.mkdir(parents=True, exist_ok=True)
-        program, config = shlex.quote(shutil.which("containerd") or "containerd"), shlex.quote(containerd_config)
-        stand_in.write_text(f'#!/bin/sh\nexec {program} "$@" --config {config}\n', encoding="utf-8")
-        stand_in.chmod(0o755)
+        EMBEDDED_FOLDER.mkdir(exist_ok=True)
+        if not self.has_own_containerd:
+            _write_stand_in(EMBEDDED_FOLDER / data_folder / "bin/containerd", containerd_config)
         words = [word for word in self._program.argv if word != "--external-containerd"]
         words[words.index("--data-dir") + 1] = data_folder
-        argv = ["unshare", "--mount", "sh", "-c", _OWN_ETC, "sh", *words]
+        argv = ["unshare", "--mount", "sh", "-c", _OWN_FOLDERS, "sh", *words]
         self._start(dataclasses.replace(self._program, argv=argv, chdir=str(EMBEDDED_FOLDER)))
 
     def _start(self, program: supervision.SupervisedProgram) -> None:

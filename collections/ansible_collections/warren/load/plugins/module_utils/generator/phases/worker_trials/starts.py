@@ -17,6 +17,7 @@ from ....node.system import process_table
 from ....records.measurements.containers import TrialCase
 from ...workload import GLOBAL
 from . import host
+from .bench import UndecidedError
 from .registry_relay import RegistryRelay
 
 if t.TYPE_CHECKING:
@@ -134,5 +135,8 @@ async def data_folder(bench: Bench) -> None:
         restart(str(host.EMBEDDED_FOLDER / "absolute"))
         await bench.witness()
         bench.count("relative", unstarted, unstarted)
+    elif host.is_containerd_relative() and not bench.worker.has_own_containerd:
+        # containerd 1.7 makes its paths absolute. That says nothing of the one that the build will ship.
+        raise UndecidedError("the build has no containerd, and this machine's accepts the relative paths that it got")
     else:
         bench.count("relative", running, ())

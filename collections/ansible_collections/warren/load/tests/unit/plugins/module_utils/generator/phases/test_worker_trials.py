@@ -44,6 +44,7 @@ class Warren:
         self.is_up, self.is_relative, self.kills, self.has_rejected = True, False, 0, False
         self.relay = types.SimpleNamespace(image="relayed", lookups=0, is_open=asyncio.Event())
         self.has_image = self.is_pulling = False
+        self.has_own_containerd = "own containerd" in flaws
 
     def advance(self):
         while self.began + self.steps * STEP < time.monotonic():
@@ -208,6 +209,7 @@ def answer(monkeypatch, tmp_path):
         for name in ("main_processes", "shims", "send"):
             monkeypatch.setattr(host, name, getattr(warren, name))
         monkeypatch.setattr(host, "require_sandbox", lambda: None)
+        monkeypatch.setattr(host, "is_containerd_relative", lambda: "tolerant containerd" in flaws)
         monkeypatch.setattr(host, "Worker", lambda *_files: warren)
         monkeypatch.setattr(bench, "Observer", lambda *_cluster, **_options: warren)
         monkeypatch.setattr(stops, "SHIM_POLL", STEP / 2)
@@ -281,6 +283,11 @@ def test_orphans_are_not_taken_for_early_stops(answer):
 
 def test_the_folder_is_not_blamed_if_an_absolute_one_fails_too(answer):
     assert answer("data-folder", "no embedded containerd works").state == "not tested"
+
+
+def test_only_the_builds_own_containerd_can_make_up_for_relative_paths(answer):
+    assert answer("data-folder", "tolerant containerd").state == "not tested"
+    assert answer("data-folder", "tolerant containerd", "own containerd").state == "absent"
 
 
 def test_a_trial_refuses_a_host_that_is_not_of_the_sandbox(monkeypatch):
