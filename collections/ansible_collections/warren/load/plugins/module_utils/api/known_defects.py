@@ -144,7 +144,7 @@ EARLY_STOPS = Defect(
 )
 ROLLING_UPDATE = Defect("rolling-update", "an update does not wait for replacements", "rolling-updates", "simulator")
 COMMANDS = Defect(
-    "commands", "containers get neither command nor environment", "ignored-commands", of_worker=True, needs=("sandbox",)
+    "commands", "containers lack their command or environment", "ignored-commands", of_worker=True, needs=("sandbox",)
 )
 DATA_FOLDER = Defect(
     "data-folder", "no container starts with a relative data folder", "relative-data-folder", needs=("sandbox",)
