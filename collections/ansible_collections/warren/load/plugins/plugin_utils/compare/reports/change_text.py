@@ -60,17 +60,18 @@ def moved(
         reason, advice, command = unexplained
         evidence.insert(0, reason)
     headline = at_size(size, _movement(main))
+    also = [f"Also {'worse' if worse else 'better'}: {listed(other_changes)}."] if other_changes else []
     return [
         Block(
             "fail" if worse else "pass",
             f"{headline}, from {mean_text(main, main.base)} to {mean_text(main, main.new)}.",
             evidence=evidence,
-            effects=[f"Also {'worse' if worse else 'better'}: {listed(other_changes)}."] if other_changes else [],
+            effects=also,
             advice=advice,
             command=command,
             brief=headline + "".join(f", in {gain.function}" for gain in culprits[:1]),
             cause=culprits[0].function if culprits else None,
-            again=f"{headline}, in the same function.",
+            again=" ".join([f"{headline}, in the same function.", *also]),
             objectives=[] if size else [change.measure.id for change in matching],
         )
     ]

@@ -11,6 +11,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.compare.compared_measu
 from ansible_collections.warren.load.plugins.plugin_utils.compare.profiles.explanations import causes
 from ansible_collections.warren.load.plugins.plugin_utils.compare.profiles.profile_gains import Gain
 from ansible_collections.warren.load.plugins.plugin_utils.compare.reports import change_text
+from ansible_collections.warren.load.plugins.plugin_utils.compare.reports.cause_blocks import merged
 
 MEASURES = {measure.id: measure for measure in CATALOG}
 MB = 2**20
@@ -67,6 +68,18 @@ def test_the_cause_of_another_loss_is_shown_with_that_loss():
     (block,) = change_text.moved(changes, SLOWER, [gain(share=0.4, ms_per_second=100)], "", change_text.NO_CAUSE)
     assert block.brief == "Create p50 is 3.0 times as high"
     assert block.evidence == [change_text.NO_CAUSE.reason, "Manager CPU: f has more CPU."]
+
+
+def test_a_size_with_a_known_cause_keeps_its_other_losses():
+    changes, gains = (
+        [loss("create-p50", 3, 4), loss("manager-memory", 50, 60)],
+        [gain(method="CreateService", ms_per_call=1)],
+    )
+    small, large = change_text.moved(changes[:1], SLOWER, gains), change_text.moved(changes, SLOWER, gains, "100 nodes")
+    (block,) = merged(small + large)
+    assert block.effects == [
+        "With 100 nodes, Create p50 rose by 33 %, in the same function. Also worse: Manager memory +20 %."
+    ]
 
 
 def test_a_cause_of_two_losses_needs_no_label():
