@@ -14,6 +14,7 @@ action_groups:
     # The modules of the phases, by `make format`
     - _bare_nodes
     - _delete
+    - _provoke
     - _replacements
     - _unstartable
     - _worker_trial
@@ -36,6 +37,7 @@ plugin_routing:
     # The action of the phases, by `make format`
     _bare_nodes: {action_plugin: warren.load._phase}
     _delete: {action_plugin: warren.load._phase}
+    _provoke: {action_plugin: warren.load._phase}
     _replacements: {action_plugin: warren.load._phase}
     _unstartable: {action_plugin: warren.load._phase}
     _worker_trial: {action_plugin: warren.load._phase}

@@ -78,8 +78,10 @@ def assuming(*defects: Defect) -> str:
 
 
 PLACEMENT = Defect("placement", "new replicas land on too few workers", "placement", "simulator")
-HEARTBEATS = Defect("heartbeats", "a heartbeat makes one Raft commit per container", "heartbeats")
-CONTAINER_SCANS = Defect("container-scans", "a lookup decodes all container records", "container-scans")
+HEARTBEATS = Defect("heartbeats", "a heartbeat makes one Raft commit per container", "heartbeats", covered_by=("load",))
+CONTAINER_SCANS = Defect(
+    "container-scans", "a lookup decodes all container records", "container-scans", needs=("sandbox",)
+)
 IMAGE_PULLS = Defect(
     "image-pulls", "a worker pulls the image once per container", "image-pulls", of_worker=True, needs=("sandbox",)
 )
@@ -92,7 +94,9 @@ ORPHANS = Defect(
     needs=("sandbox",),
 )
 RECORDS = Defect("records", "a deleted service's container records stay", "deleted-services", "simulator")
-REVIVED_RECORDS = Defect("revived-records", "a deleted container record comes back", "revived-records", rare=True)
+REVIVED_RECORDS = Defect(
+    "revived-records", "a deleted container record comes back", "revived-records", rare=True, needs=("sandbox",)
+)
 LOST_UPDATES = Defect(
     "lost-updates",
     "an update undoes a write that overlaps it",
@@ -100,8 +104,12 @@ LOST_UPDATES = Defect(
     "simulator",
     covered_by=("load", "services"),
 )
-REMOVED_NODES = Defect("removed-nodes", "a removed node's containers are not replaced", "removed-nodes")
-BACK_OFF = Defect("back-off", "a container that exits is replaced without back-off", "failing-services")
+REMOVED_NODES = Defect(
+    "removed-nodes", "a removed node's containers are not replaced", "removed-nodes", needs=("sandbox",)
+)
+BACK_OFF = Defect(
+    "back-off", "a container that exits is replaced without back-off", "failing-services", needs=("sandbox",)
+)
 STOP_REPORTS = Defect(
     "stop-reports",
     "a worker forgets stops before it reports them",
@@ -142,7 +150,14 @@ EARLY_STOPS = Defect(
     of_worker=True,
     needs=("sandbox",),
 )
-ROLLING_UPDATE = Defect("rolling-update", "an update does not wait for replacements", "rolling-updates", "simulator")
+ROLLING_UPDATE = Defect(
+    "rolling-update",
+    "an update does not wait for replacements",
+    "rolling-updates",
+    "simulator",
+    needs=("sandbox",),
+    rpcs=("UpdateServiceImage",),
+)
 COMMANDS = Defect(
     "commands", "containers lack their command or environment", "ignored-commands", of_worker=True, needs=("sandbox",)
 )

@@ -22,6 +22,7 @@ from .hold import Hold
 from .kill_containers import KillContainers
 from .latency import Latency
 from .probe import OutagePollsPhase
+from .provoke import Provoke
 from .reconnects import Reconnects
 from .recovery import RecoveryPhase
 from .rolling_update import RollingUpdate
@@ -65,6 +66,7 @@ PHASES: dict[str, Phase] = {
         KillContainers(),
         Unstartable(),
         WorkerTrial(),
+        Provoke(),
         Hold(),
         Settle(),
         FootprintPhase(),

@@ -9,6 +9,7 @@ plugin_utils/measure/sightings/ decides what they show.
 from __future__ import annotations
 
 import math
+import statistics
 import typing as t
 from collections import Counter
 
@@ -27,11 +28,12 @@ if t.TYPE_CHECKING:
 def first_placement(events: Sequence[Event], workers: Iterable[NodeRecord], foreign: Mapping[str, int]) -> DefectSigns:
     """Count where the replicas of new services were placed, up to the first fault.
 
-    Even v1.6.0 spreads global services, scale-ups and replacements, so those are left out. Losing a node adds
-    only 1 to ``spread``. ``foreign`` counts other containers by node.
+    Even v1.6.0 spreads global services, scale-ups and replacements, so those are left out. A scheduler that begins
+    each service at the same node adds nothing to ``spread``, and losing that node adds only 1. ``foreign`` counts other
+    containers by node.
     """
     first_fault_at = min((event.t for event in events if event.phase in FAULT_PHASES), default=math.inf)
-    replicas_by_node, previous_node = Counter[str](), set[str]()
+    replicas_by_node, previous = Counter[str](), set[str]()
     services = spread = 0
     listed = listed_nodes(events)
     for service in RunHistory(events).services.values():
@@ -44,8 +46,9 @@ def first_placement(events: Sequence[Event], workers: Iterable[NodeRecord], fore
         if placed_on := [container.node for container in initial if container.node and container.came < changed_at]:
             replicas_by_node.update(placed_on)
             services += 1
-            spread += len({*previous_node, *placed_on}) > 1
-            previous_node = {placed_on[-1]}
+            favoured = set(statistics.multimode(placed_on))
+            spread += not (favoured <= previous or previous <= favoured)
+            previous = favoured
     unequal = _unequal_workers(replicas_by_node, {worker.id: worker for worker in workers}, foreign)
     return DefectSigns(
         placement=FirstPlacement(

@@ -202,7 +202,7 @@ class FirstPlacement(Record):
     """Where the replicas of new services were placed, up to the first fault."""
 
     services: Count = ABSENT
-    spread: Count = ABSENT  # the services that did not land entirely on the same node as the previous one
+    spread: Count = ABSENT  # the services that had most replicas on other nodes than the previous one
     containers: Count = ABSENT
     nodes: Count = ABSENT
     unequal: Count = ABSENT  # the workers that a scheduler may rightly use less

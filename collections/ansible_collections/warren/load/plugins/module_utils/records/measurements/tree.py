@@ -18,6 +18,7 @@ from .defects import DefectRow
 from .endings import Endings
 from .faults import AuditWritesResult, Failover, InjectedFaults, Loss, ProbeResult, RecoveryResult
 from .profiles import Profiles, Site
+from .provoked import ProvokeResult
 from .reproducers import BareNodesResult, ReconnectsResult
 from .resources import Cost, HollowStats, Kept, Leaks, Published, Resources
 from .rollouts import RollingUpdateResult, ScaleResult
@@ -57,6 +58,7 @@ class Measurements(Record):
     worker_trial: WorkerTrialResult = ABSENT
     bare_nodes: BareNodesResult = ABSENT
     reconnects: ReconnectsResult = ABSENT
+    provoke: ProvokeResult = ABSENT
     settle: SettleResult = ABSENT
     capacity: CapacityResult = ABSENT
     recovery: RecoveryResult = ABSENT

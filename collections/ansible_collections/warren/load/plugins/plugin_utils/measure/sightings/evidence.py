@@ -13,6 +13,7 @@ from ..processes.heartbeat_commits import failed_heartbeat_share
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Collection
 
+    from ....module_utils.api.known_defects import Defect
     from ....module_utils.records.measurements.tree import Measurements
     from ...results.model import Environment
 
@@ -63,6 +64,10 @@ class MeasuredRun(t.NamedTuple):
     @property
     def undisturbed(self) -> bool:
         return not (self.measurements.faults.count or self.trouble)
+
+    def undecided(self, defect: Defect, note: str, doubt: str) -> Sighting | None:
+        """Say why the defect's reproducer has no answer. Any other run owes none."""
+        return Sighting(0, 0, note, doubt) if self.reproduces == defect.id else None
 
     def at_usual_pace(self, sighting: Sighting | None) -> Sighting | None:
         """Discard a sighting that a delay could explain after an injected fault; mark it doubtful after ``trouble``."""

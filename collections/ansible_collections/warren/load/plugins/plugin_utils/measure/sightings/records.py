@@ -9,11 +9,17 @@ import typing as t
 
 from ....module_utils.api import known_defects as known
 from ....module_utils.api.timers import RECONCILER_TICK
+from ....module_utils.text.units import all_of, number
 from ..containers.record_fates import Fates, record_fates
 from .evidence import MeasuredRun, Rule, Sighting, only_seen, share
 
 if t.TYPE_CHECKING:
-    pass
+    from collections.abc import Sequence
+
+    from ....module_utils.records.measurements.provoked import RacedReports
+
+# A small lookup has read the large records too if it takes so many times as long as one by id, and so much more.
+SCAN_RATIO, SCAN_MILLISECONDS = 3.0, 2.0
 
 
 def deletion_outcomes(run: MeasuredRun) -> Fates:
@@ -45,18 +51,72 @@ def _records(run: MeasuredRun) -> Sighting | None:
     return share(0, sum(fates), "record", "stayed") if fates.removed == sum(fates) else None
 
 
+def _revived_when_provoked(races: Sequence[RacedReports]) -> Sighting:
+    """Absent only if every record went for good. One that stays may have come back between two polls."""
+    records, deleted = sum(race.records for race in races), sum(race.deleted for race in races)
+    if reviving := [race for race in races if race.revived]:
+        revived = sum(len(race.revived) for race in reviving)
+        note = f"{revived} of {records} deleted records came back through {all_of([race.method for race in reviving])}"
+        return Sighting(revived, records, note, example=f"container {reviving[0].revived[0]}")
+    if deleted < records:
+        return Sighting(0, 0, "no record came back", doubt=f"Warren deleted only {deleted} of {records}")
+    methods = all_of([race.method for race in races])
+    return Sighting(0, records, f"{records} records were deleted beside calls of {methods}, and none came back")
+
+
 def _revived_records(run: MeasuredRun) -> Sighting | None:
+    """Seen if a list had a record that an earlier one lacked."""
     measured = run.measurements
+    if run.reproduces == known.REVIVED_RECORDS.id:
+        return _revived_when_provoked(measured.provoke.races) if measured.provoke.races else None
     revived = measured.defect_signs.revived or 0
     retired = (measured.retired.observed or 0) + (measured.failing.ended or 0) + deletion_outcomes(run).removed
     return share(revived, max(revived, retired), "retired record", "came back")
 
 
 def _removed_nodes(run: MeasuredRun) -> Sighting | None:
-    return only_seen(run.measurements.cleanup.stuck, "record", "stayed on a removed node")
+    """Seen if a removed node's replicas were not replaced, or its records outlasted a purge."""
+    node = run.measurements.provoke.removed_node
+    if not node:
+        return only_seen(run.measurements.cleanup.stuck, "record", "stayed on a removed node")
+    after = f"{number(node.waited or 0.0)} s after RemoveNode of {node.node}"
+    if node.not_replaced:
+        return share(node.not_replaced, node.replicas or 0, "replica", f"had no replacement {after}")
+    if node.records_left:
+        return share(node.records_left, node.records or 0, "record", f"stayed in spite of a purge, {after}")
+    return Sighting(0, node.records or 0, f"{node.replicas} replicas were replaced and all records gone {after}")
+
+
+def _container_scans(run: MeasuredRun) -> Sighting | None:
+    """Seen if a lookup is slow beside large records, or if they were decoded once per service or lookup.
+
+    Each decoding allocates at least the records' size. A pass of a sound manager's loops decodes them once or twice.
+    """
+    scans = run.measurements.provoke.scans
+    if not (scans.by_id and scans.by_service and scans.by_node and scans.stored and scans.services):
+        return None
+    beside = f"beside {number(scans.stored / 2**20)} MB of records"
+    slow = [
+        f"one by {key} {number(took)} ms"
+        for key, took in (("service", scans.by_service), ("node", scans.by_node))
+        if took >= SCAN_RATIO * scans.by_id + SCAN_MILLISECONDS
+    ]
+    if slow:
+        return Sighting(len(slow), 2, f"{beside}, {all_of([f'a lookup by id took {number(scans.by_id)} ms', *slow])}")
+    if scans.allocated is None:
+        return Sighting(0, 0, f"lookups were quick {beside}", doubt="the manager's metrics were not read in time")
+    copies = round(scans.allocated / scans.stored)
+    note = (
+        f"{beside}, {2 * scans.services} lookups and the periodic work for {scans.services} services "
+        f"allocated {copies} times that size"
+    )
+    if copies >= scans.services:
+        return Sighting(1, 1, note)
+    return Sighting(0, 1, note, doubt="" if copies < scans.services / 2 else "that is close to once per service")
 
 
 RULES: dict[known.Defect, Rule] = {
+    known.CONTAINER_SCANS: _container_scans,
     known.RECORDS: _records,
     known.REVIVED_RECORDS: _revived_records,
     known.REMOVED_NODES: _removed_nodes,

@@ -15,13 +15,14 @@ from ..containers.rollouts import rollouts
 from .evidence import MeasuredRun, Rule, Sighting, share
 
 if t.TYPE_CHECKING:
-    pass
+    from collections.abc import Sequence
+
+    from ....module_utils.records.measurements.provoked import ExitLoop, HeldUpdate
 
 # Probabilities of a spread under random placement: at most CROWDED shows the defect, and at least EVEN rules it out.
 CROWDED, EVEN = 0.001, 0.01
 MIN_REPORTS = 10
 # v1.6.0 replaces a container that exits at once every 15 to 20 s. Any back-off shows within this many replacements.
-# docs/known-defects.md quotes SLOW_CYCLE, because a repair with a shorter back-off is not recognised.
 PROMPT_CYCLE, SLOW_CYCLE, MIN_REPLACEMENTS = 25.0, 35.0, 10
 
 
@@ -41,6 +42,8 @@ def _placement(run: MeasuredRun) -> Sighting | None:
 
     For example, 150 containers on eight of ten workers are the defect, and so are 84 % of them on one of two.
     To show it at all, two workers need 11 containers, and ten workers need 5.
+
+    It is not absent if the services favour the same nodes. With a replica for each worker, that looks even.
     """
     placement = run.measurements.defect_signs.placement
     workers = (run.environment.get("workers_ready") or 0) - (placement.unequal or 0)
@@ -55,9 +58,12 @@ def _placement(run: MeasuredRun) -> Sighting | None:
         node_count = len(crowded_counts) if crowded_counts[1:] else "one"
         return share(sum(crowded_counts), placed, "container", f"on {node_count} of {workers} nodes")
     # v1.6.0 also fills two nodes evenly, one after the other, if the first goes down.
-    services_are_spread = 0 < (placement.services or 0) <= 3 * (placement.spread or 0)
-    is_even = services_are_spread and chance >= EVEN
-    return Sighting(0, placed, f"{placed} containers on {len(counts)} nodes") if is_even else None
+    services_are_spread = 0 < (placement.services or 0) <= 5 * (placement.spread or 0)
+    avoids_a_worker = len(counts) < workers and workers * (1 - 1 / workers) ** placed <= CROWDED
+    note = f"{placed} containers on {len(counts)} of {workers} nodes, at most {counts[0]} on one"
+    if services_are_spread and chance >= EVEN and not avoids_a_worker:
+        return Sighting(0, placed, note)
+    return run.undecided(known.PLACEMENT, note, "that is neither crowded nor as even as chance")
 
 
 def _heartbeats(run: MeasuredRun) -> Sighting | None:
@@ -83,7 +89,27 @@ def _heartbeats(run: MeasuredRun) -> Sighting | None:
     few_commits = commits - other_commits < reports / 4 and commits - max_other_commits < containers / 2
     if few_commits and reports_arrived and other_commits <= 2 * reports:
         return Sighting(0, reports, f"{pluralize(commits, 'commit')} in all, beside {reports} unchanged reports")
-    return None
+    note = f"{pluralize(commits, 'commit')} beside {reports} unchanged reports"
+    return run.undecided(known.HEARTBEATS, note, run.trouble or "that is too few for one each, and too many for none")
+
+
+def _back_off_when_provoked(loops: Sequence[ExitLoop]) -> Sighting:
+    """Seen if any way of ending was replaced promptly every time. Absent if all of them were held back."""
+    if prompt := [loop for loop in loops if loop.outcome == known.SEEN]:
+        waits = prompt[0].waits
+        example = (
+            f"{prompt[0].service}, which {prompt[0].kind}, was replaced {len(waits)} times, "
+            f"the last after {number(waits[-1])} s"
+        )
+        note = f"{len(prompt)} of {len(loops)} services that keep exiting were replaced as promptly as at first"
+        return Sighting(len(prompt), len(loops), note, example=example)
+    if unclear := next((loop for loop in loops if loop.outcome != known.ABSENT), None):
+        note = f"{unclear.service}, which {unclear.kind}, waited up to {number(max(unclear.waits, default=0))} s"
+        return Sighting(0, 0, note, doubt="a pass of the reconciler can take as long")
+    shortest = min(max(loop.waits) for loop in loops)
+    return Sighting(
+        0, len(loops), f"{len(loops)} services that keep exiting were held back for {shortest:.0f} s or more"
+    )
 
 
 def _back_off(run: MeasuredRun) -> Sighting | None:
@@ -92,6 +118,8 @@ def _back_off(run: MeasuredRun) -> Sighting | None:
     Seen if that time is at most PROMPT_CYCLE, with at least MIN_REPLACEMENTS per replica. Absent if it is at least
     SLOW_CYCLE, and the replicas had no container for more than half of the time.
     """
+    if loops := run.measurements.provoke.exit_loops:
+        return _back_off_when_provoked(loops)
     failing = run.measurements.failing
     replaced, replicas = failing.replacements.n, failing.replicas
     if not (replaced and replicas):
@@ -106,11 +134,27 @@ def _back_off(run: MeasuredRun) -> Sighting | None:
     return Sighting(0, replaced, note) if held_back and run.undisturbed else None
 
 
+def _rolling_update_when_provoked(updates: Sequence[HeldUpdate]) -> Sighting:
+    """Seen if a service lost a second replica before the first was replaced. Absent if none did in all the time."""
+    if hasty := [update for update in updates if update.outcome == known.SEEN]:
+        first = hasty[0]
+        example = f"{first.service}, whose replacements {first.kind}, had {first.fewest} of {first.replicas} replicas"
+        note = f"{len(hasty)} of {len(updates)} updates stopped a replica before the previous one was replaced"
+        return Sighting(len(hasty), len(updates), note, example=example)
+    if stuck := next((update for update in updates if update.outcome != known.ABSENT), None):
+        return Sighting(0, 0, "no service lost two replicas", doubt=f"the update of {stuck.service} did not advance")
+    held = min(update.held for update in updates if update.held is not None)
+    note = f"{len(updates)} updates stopped at most one replica at a time, also when none could start for {held:.0f} s"
+    return Sighting(0, len(updates), note)
+
+
 def _rolling_update(run: MeasuredRun) -> Sighting | None:
     """Seen if a service with several replicas lost all of them at once.
 
-    Absent if every update finished, and no such loss can have fallen between two polls.
+    Absent if every update finished, no such loss can have fallen between two polls, and no service lacked two.
     """
+    if updates := run.measurements.provoke.updates:
+        return _rolling_update_when_provoked(updates)
     services_down = tested = 0
     certain = True
     for update in rollouts(run.measurements).values():
@@ -119,7 +163,8 @@ def _rolling_update(run: MeasuredRun) -> Sighting | None:
             # Any update may stop a service's only replica. With a mean below two, all services but one may have one.
             single_replica = services - 1 if replicas < 2 * services else 0
             services_down, tested = services_down + max(0, lost - single_replica), tested + services - single_replica
-            certain = certain and not (update.unconverged or update.services_down.high)
+            lacked_two = (update.most_unavailable.value or 0) > 1
+            certain = certain and not (update.unconverged or update.services_down.high or lacked_two)
     return share(services_down, tested, "service", "lost all replicas at once") if services_down or certain else None
 
 

@@ -4,11 +4,16 @@
 
 from __future__ import annotations
 
+import random
+
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import ABSENT
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.generator.checks.defect_signs import commands, first_placement
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
 from ansible_collections.warren.load.plugins.module_utils.records.run_names import service_name
+from ansible_collections.warren.load.plugins.plugin_utils.measure.defects import observe
 from ansible_collections.warren.load.tests.support.journals import events_of
 
 RUN = "20261123-120102-4f1a"
@@ -27,7 +32,8 @@ def service(number, nodes, replicas=2, mode="replicated"):
     ("later", "counts"),
     [
         ([*service(2, "aa")], (2, 0, 4, 1)),
-        ([*service(2, "ab")], (2, 1, 4, 2)),
+        pytest.param([*service(2, "ab"), *service(3, "aba", 3)], (3, 0, 7, 2), id="always from the first node"),
+        ([*service(2, "bab", 3)], (2, 1, 5, 2)),
         ([*service(2, "bb"), *service(3, "aa")], (3, 2, 6, 2)),
         pytest.param([*service(2, "bb"), *service(3, "bb"), *service(4, "bb")], (4, 1, 8, 2), id="a lost node"),
         pytest.param([*service(2, "aabb")], (2, 0, 4, 1), id="a scale-up"),
@@ -40,6 +46,33 @@ def service(number, nodes, replicas=2, mode="replicated"):
 def test_only_the_first_replicas_show_the_placement(later, counts):
     found = first_placement(events_of([*service(1, "aa"), *later]), [], {})["placement"]
     assert (found["services"], found["spread"], found["containers"], found["nodes"]) == counts
+
+
+def placement_state(workers, sizes, choose):
+    """Return the state after 50 services. ``choose`` takes the counts of the service's and of all replicas by node."""
+    load, events = [0] * workers, []
+    for number in range(1, 51):
+        own, nodes = [0] * workers, []
+        for _replica in range(sizes[number % len(sizes)]):
+            nodes.append(node := choose(own, load))
+            own[node] += 1
+            load[node] += 1
+        events += service(number, map(str, nodes), len(nodes))
+    signs = first_placement(events_of(events), [], {})
+    return observe(Measurements(defect_signs=signs), {"workers_ready": workers}, ())["placement"].state
+
+
+@pytest.mark.parametrize("workers", [2, 3, 4, 10])
+@pytest.mark.parametrize("sizes", [[2], [3], [2, 4], [1, 3], [9], [10]])
+def test_starting_each_service_at_the_first_node_is_no_repair(workers, sizes):
+    assert placement_state(workers, sizes, lambda own, _load: own.index(min(own))) != ABSENT
+
+
+@pytest.mark.parametrize(("workers", "sizes"), [(2, [3]), (10, [3]), (10, [1, 1, 1, 3])])
+def test_least_load_and_chance_are_repairs(workers, sizes):
+    chance = random.Random(1)
+    assert placement_state(workers, sizes, lambda _own, load: load.index(min(load))) == ABSENT
+    assert placement_state(workers, sizes, lambda _own, _load: chance.randrange(workers)) == ABSENT
 
 
 @pytest.mark.parametrize(

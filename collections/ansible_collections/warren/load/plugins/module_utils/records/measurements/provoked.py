@@ -1,0 +1,81 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a manager did when the generator acted as its worker, to provoke a known defect."""
+
+from __future__ import annotations
+
+import typing as t
+from collections.abc import Sequence
+
+from ..figures import Bytes, ContainerCount, Milliseconds, Moment, RecordCount, Seconds, ServiceCount
+from ..record import ABSENT, Record
+
+Outcome = t.Literal["seen", "absent", "not tested"]
+
+
+class ExitLoop(Record):
+    """A service whose container always ends in the same way."""
+
+    kind: str
+    service: str
+    outcome: Outcome
+    waits: Sequence[float]  # the seconds from each exit to its replacement. The last may have been cut short
+
+
+class HeldUpdate(Record):
+    """An update of a service, some of whose replacements never run."""
+
+    kind: str
+    service: str
+    outcome: Outcome
+    replicas: int
+    fewest: int  # the fewest replicas that were available
+    held: Seconds = ABSENT  # since the first replacement that never ran was placed
+
+
+class RemovedNode(Record):
+    """What became of the containers of a node that was removed."""
+
+    node: str = ABSENT
+    replicas: ContainerCount = ABSENT
+    not_replaced: ContainerCount = ABSENT
+    records: RecordCount = ABSENT
+    records_left: RecordCount = ABSENT  # after a purge, which is tried only if all replicas were replaced
+    waited: Seconds = ABSENT
+
+
+class Scans(Record):
+    """What small lookups, and the manager's loops, cost beside large records."""
+
+    by_id: Milliseconds = ABSENT  # the fastest call of each kind
+    by_service: Milliseconds = ABSENT
+    by_node: Milliseconds = ABSENT
+    services: ServiceCount = ABSENT  # there are as many lookups of each kind
+    stored: Bytes = ABSENT  # the size of all container records
+    quiet_from: Moment = ABSENT
+    measured_from: Moment = ABSENT
+    measured_to: Moment = ABSENT
+    quiet_to: Moment = ABSENT
+    allocated: Bytes = ABSENT  # by the manager, between a scrape before the measurement and one after it
+
+
+class RacedReports(Record):
+    """The records that one RPC kept reporting on while Warren deleted them."""
+
+    method: str
+    records: int
+    deleted: int
+    revived: Sequence[str]
+
+
+class ProvokeResult(Record):
+    """It has the section of one defect."""
+
+    exit_loops: Sequence[ExitLoop] = ABSENT
+    updates: Sequence[HeldUpdate] = ABSENT
+    removed_node: RemovedNode = ABSENT
+    scans: Scans = ABSENT
+    races: Sequence[RacedReports] = ABSENT
+    started: Moment = ABSENT
+    duration: Seconds = ABSENT

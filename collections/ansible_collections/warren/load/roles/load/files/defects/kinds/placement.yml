@@ -1,0 +1,3 @@
+---
+- {replicas: 1, weight: 3}
+- {replicas: 3}
