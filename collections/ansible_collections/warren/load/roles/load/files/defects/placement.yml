@@ -5,3 +5,7 @@ settings: {workers: 10, services: 120, services_file: kinds/placement.yml, probe
 steps:
   - phase: create
   - phase: await
+objectives:
+  # Reproducers share the machine. The part `load` times these reads.
+  - {id: reads-during-delete-p50, disabled: true}
+  - {id: reads-during-delete-p99, disabled: true}
