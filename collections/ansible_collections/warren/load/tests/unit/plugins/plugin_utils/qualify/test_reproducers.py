@@ -9,6 +9,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api import known_defects as known
 from ansible_collections.warren.load.plugins.plugin_utils.ansible_glue.command_line import FROM_PARENT
+from ansible_collections.warren.load.plugins.plugin_utils.measure.defects import RULES
 from ansible_collections.warren.load.plugins.plugin_utils.plan import scenario_files
 from ansible_collections.warren.load.plugins.plugin_utils.qualify import machine_needs, parts
 from ansible_collections.warren.load.plugins.plugin_utils.run.begin import check
@@ -43,6 +44,18 @@ def declare(tmp_path, monkeypatch):
         return path
 
     return declare
+
+
+def test_each_defect_has_a_reproducer_and_a_rule_or_says_why_not():
+    assert sorted(name for name, defect in known.DEFECTS.items() if not defect.why_no_reproducer) == SHIPPED
+    assert [name for name in SHIPPED if known.DEFECTS[name] not in RULES] == []
+
+
+def test_a_scorecard_decides_every_defect_that_has_a_reproducer(plan, monkeypatch):
+    monkeypatch.setattr(machine_needs, "of_root", lambda: None)
+    monkeypatch.setattr(parts.program_sources, "has_rpc", lambda *_arguments: True)
+    found = plan("hybrid", fixed=",".join(known.DEFECTS))
+    assert [name for name in SHIPPED if not found.deciders(name)] == []
 
 
 def test_declarations_name_only_parts_and_defects_that_exist():
