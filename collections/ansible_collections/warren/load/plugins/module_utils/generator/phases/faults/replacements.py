@@ -24,7 +24,7 @@ from ...polling.record_watch import Changes, watched_records
 from ...polling.retries import Retries
 from ...polling.stray_records import StrayRecords
 from ..await_pace import STANDSTILL
-from .victims import SIGTERM, Victim
+from .victims import SIGKILL, SIGTERM, Victim
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Sequence
@@ -61,7 +61,8 @@ class ReplacementTracker:
         self._killed = killed
         self._replaced_between: dict[str, tuple[float, float]] = {}  # the times of two polls, by container
         self._states: set[tuple[str, str, str]] = set()
-        self._seen_alive: set[str] = set()
+        # The states that count as a victim's first end. A stop writes `complete`, so `failed` may be seen late.
+        self._telling = {victim["id"]: {"failed"} if victim["signal"] == SIGKILL else set() for victim in killed}
         self._first_end_states: dict[str, str] = {}
         self.still_running = len(killed)
         self.polled_at = self.changed_at = max(victim["at"] for victim in killed)
@@ -92,11 +93,11 @@ class ReplacementTracker:
     def _take_end(self, record: ContainerRecord) -> None:
         """Note a victim's first ended state. A worker may overwrite that once Warren has retired the container."""
         if record.desired_state == "running":
-            self._seen_alive.add(record.id)
-        if record.actual_state in ENDED and record.id in self._seen_alive:
+            self._telling[record.id] = set(ENDED)
+        if record.actual_state in self._telling[record.id]:
             self._first_end_states.setdefault(record.id, record.actual_state)
         elif record.desired_state != "running":  # retired before its end was reported
-            self._seen_alive.discard(record.id)
+            self._telling[record.id] = set()
 
     def take(self, records: Sequence[ContainerRecord], now: float) -> None:
         ids, services = ({victim[key] for victim in self._killed} for key in ("id", "service"))

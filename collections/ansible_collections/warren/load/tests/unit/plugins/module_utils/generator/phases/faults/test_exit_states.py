@@ -34,10 +34,14 @@ def counts(signal, states, code=0):
         ("SIGKILL", [(RUNNING, "failed"), (RETIRED, "complete"), None], (1, 0)),
         ("SIGKILL", [(RUNNING, "running"), (RETIRED, "failed")], (1, 0)),
         ("SIGKILL", [(RUNNING, "running"), (RUNNING, "complete"), (RETIRED, "failed")], (1, 1)),
+        ("SIGKILL", [(RETIRED, "failed")], (1, 0)),  # Warren was quicker than the first poll
         ("SIGTERM", [(RUNNING, "complete")], (1, 0)),
         ("SIGTERM", [(RUNNING, "failed"), (RETIRED, "complete")], (1, 1)),
         # The first ended state was missed, was never listed, or came only after Warren had retired the container.
         ("SIGKILL", [(RETIRED, "complete")], (None, None)),
+        ("SIGTERM", [(RETIRED, "complete")], (None, None)),
+        ("SIGTERM", [(RETIRED, "failed")], (None, None)),
+        ("SIGKILL", [(RETIRED, "running"), (RETIRED, "failed")], (None, None)),
         ("SIGKILL", [(RUNNING, "running"), None], (None, None)),
         ("SIGKILL", [(RUNNING, "running"), (RETIRED, "running"), (RETIRED, "complete")], (None, None)),
     ],
