@@ -83,7 +83,7 @@ def test_code_for_hosts_imports_no_controller_code(graph):
         ("footprint", 30),
         ("host_info", 19),
         ("preflight", 73),
-        ("_process", 26),
+        ("_process", 29),
         ("_program", 12),
     ],
 )

@@ -152,7 +152,8 @@ def test_every_module_is_of_a_phase_or_known_to_be_of_none():
     sources = {path.stem: path.read_text() for path in (COLLECTION / "plugins/modules").glob("*.py")}
     no_phase = NO_PHASE | {name for name in sources if name.startswith("_") and name not in junit.PHASE_OF}
     assert set(sources) == set(junit.PHASE_OF) | no_phase
-    assert {name for name, phase in PHASES.items() if phase.reported} <= set(junit.PHASE_OF.values())
+    without_module = {name for name, phase in PHASES.items() if phase.reported} - set(junit.PHASE_OF.values())
+    assert without_module == {"reconnects"}  # a stage of the controller, which names its own phase
     # _share sends a part of another step's calls, and that step's case fails with it.
     # _edits lists the services around the user's tasks, which are no phase of ours.
     # _victims and _replacements run within the step kill_containers, which gets its case from the results.

@@ -54,7 +54,9 @@ def test_only_whole_services_on_reachable_nodes_are_hit():
 
 
 def tracker():
-    return ReplacementTracker([{"id": "a1", "node": "w1", "service": "a", "replicas": 2, "at": 100.0}])
+    return ReplacementTracker(
+        [{"id": "a1", "node": "w1", "service": "a", "replicas": 2, "signal": "SIGKILL", "at": 100.0}]
+    )
 
 
 def test_a_killed_container_that_warren_calls_running_is_no_replica():
