@@ -22,7 +22,7 @@ SEEN: t.Final = "seen"
 ABSENT: t.Final = "absent"
 NOT_TESTED: t.Final = "not tested"
 # What a reproducer can need, besides the workers, managers and faults that its scenario names.
-Need = t.Literal["sandbox", "root", "tls", "idle machine"]
+Need = t.Literal["sandbox", "tls", "idle machine"]
 
 
 class Defect(t.NamedTuple):
@@ -41,8 +41,6 @@ class Defect(t.NamedTuple):
     """What its reproducer, the scenario roles/load/files/defects/ID.yml, needs."""
     rpcs: tuple[str, ...] = ()
     """The RPCs that its reproducer calls, and that not every build has."""
-    after: tuple[str, ...] = ()
-    """The defects that must be listed as fixed before its reproducer can run."""
     covered_by: tuple[str, ...] = ()
     """The parts of qualify.yml whose evidence is as strong as its reproducer's."""
     why_no_reproducer: str = ""

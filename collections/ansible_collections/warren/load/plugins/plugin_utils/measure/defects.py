@@ -53,8 +53,6 @@ def observe(measurements: Measurements, environment: Environment, marks: Collect
 
 
 def _row(defect: Defect, run: MeasuredRun) -> DefectRow:
-    if defect not in RULES:
-        return DefectRow(state=NOT_TESTED, note="no run measures it")
     sighting = RULES[defect](run)
     if sighting and sighting.doubt:
         return DefectRow(state=NOT_TESTED, doubtful=True, note=f"{sighting.note}, but {sighting.doubt}")

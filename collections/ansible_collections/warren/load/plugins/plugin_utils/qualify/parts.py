@@ -312,8 +312,6 @@ class Planner:
         lacks_workers = scenario.settings.get("worker_kind") == "real" and not self._has_real_workers
         if lacks_workers and (reason := self._why_no_real_worker()):
             return reason
-        if unlisted := [name for name in defect.after if name not in cluster["fixed"]]:
-            return _not_listed(known.DEFECTS[unlisted[0]])
         if reason := next(filter(None, map(self._why_no_rpc, defect.rpcs)), ""):
             return reason
         hosts = t.cast("Mapping[str, list[str]]", self._variables["groups"]).get("managers", ())

@@ -67,7 +67,6 @@ def machine_need(defect: Defect, cluster: Settings) -> Need | None:
         machine_needs.of_containers() if cluster["_network"]["workers"] else None,
         machine_needs.of_outage() if "cut" in faults else None,
         machine_needs.of_power_cut() if POWER_LOSS in faults else None,
-        machine_needs.of_root() if "root" in defect.needs else None,
     )
     return next(filter(None, needs), None)
 

@@ -832,8 +832,7 @@
   scorecard: {any: others}
   folded: true
   if_missed: "{value} did not stop cleanly"
-  sentence: Every manager and worker that the run stops ends within 30 s of SIGTERM, without a panic.
-  junit_name: Every manager and worker that the run stops ends on SIGTERM, without a panic.
+  sentence: Every manager and worker that the run stops ends on SIGTERM, without a panic.
   source: "Warren's commands shut down in order on SIGTERM"
   statistic: count
   path: endings.unclean

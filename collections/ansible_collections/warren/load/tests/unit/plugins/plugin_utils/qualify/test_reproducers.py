@@ -52,7 +52,6 @@ def test_each_defect_has_a_reproducer_and_a_rule_or_says_why_not():
 
 
 def test_a_scorecard_decides_every_defect_that_has_a_reproducer(plan, monkeypatch):
-    monkeypatch.setattr(machine_needs, "of_root", lambda: None)
     monkeypatch.setattr(parts.program_sources, "has_rpc", lambda *_arguments: True)
     found = plan("hybrid", fixed=",".join(known.DEFECTS))
     assert [name for name in SHIPPED if not found.deciders(name)] == []
@@ -60,15 +59,13 @@ def test_a_scorecard_decides_every_defect_that_has_a_reproducer(plan, monkeypatc
 
 def test_declarations_name_only_parts_and_defects_that_exist():
     assert {name for defect in known.DEFECTS.values() for name in defect.covered_by} <= set(parts.NAMES)
-    assert {name for defect in known.DEFECTS.values() for name in defect.after} <= set(known.DEFECTS)
     assert known.DEFECTS.keys().isdisjoint(parts.NAMES)
 
 
 @pytest.mark.parametrize("name", SHIPPED)
 def test_every_reproducer_plans(plan, monkeypatch, name):
-    monkeypatch.setattr(machine_needs, "of_root", lambda: None)
     monkeypatch.setattr(parts.program_sources, "has_rpc", lambda *_arguments: True)
-    (part,) = plan("hybrid", only=(name,), fixed=",".join(["manager-join", *known.DEFECTS[name].after])).parts
+    (part,) = plan("hybrid", only=(name,), fixed="manager-join").parts
     assert (part.name, part.tests) == (name, (name,))
     assert part.does[0].islower()
     assert not part.does.endswith(".")
@@ -147,7 +144,6 @@ def test_a_part_covers_a_defect_only_with_the_cluster_of_its_reproducer(plan, de
         ("", {}, {"program": ""}, "only a real Warren can show a repair"),
         ("worker_kind: real", {}, {"worker_kind": "hollow"}, "warren_load_worker_kind is hollow"),
         ("", {"of_worker": True}, {}, "only real workers can show a repair"),
-        ("", {"after": ("orphans",)}, {}, "orphans is not listed as fixed"),
         ("", {"rpcs": ("UpdateServiceImage",)}, {"program": "plaintext"}, "the API has no UpdateServiceImage"),
         ("", {"needs": ("tls",)}, {"program": "plaintext"}, "it needs a build with TLS"),
         ("managers: 3", {}, {}, "manager-join is not listed as fixed"),
