@@ -144,7 +144,7 @@ def test_a_manager_that_panics_at_its_stop_fails_its_side_and_keeps_its_log(tmp_
     assert (failed(base), failed(new)) == (set(), {"clean-stop"})
     (log,) = comparison.series.folder.glob("new/*/logs/*.log")
     assert log.read_text().endswith(panics.OTHER)
-    report = two_sets.report(*(RunSet([side], folders=[tmp_path]) for side in (base, new)), 5)
+    report = two_sets.report(*(RunSet([side], folders=[tmp_path]) for side in (base, new)), Threshold(5))
     assert report.verdict == "fails"
     assert panics.FRAME in banner.render(banner.report_lines(report))
 
