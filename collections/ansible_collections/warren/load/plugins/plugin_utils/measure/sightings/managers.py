@@ -127,7 +127,7 @@ def _manager_outage(run: MeasuredRun) -> Sighting | None:
         if outlasted and not marked_down and gave_up and failover.imposed:
             return share(min(stopped, expected), expected, "container", "ended with the outage")
         if (promptly if marked_down else outlasted) and failover.imposed:
-            workers_down, workers = workers_down + marked_down, workers + (loss.workers or 0)
+            workers_down, workers = max(workers_down, marked_down), max(workers, loss.workers or 0)
     return _after_faults(run, known.MANAGER_OUTAGE, outages, share(workers_down, workers, "worker", "went down"))
 
 

@@ -93,6 +93,13 @@ def test_the_answer_of_a_reproducer(defect, measurements, expected):
     assert observe(load(Measurements, measurements), {"reproduces": defect}, ())[defect].state == expected
 
 
+@pytest.mark.parametrize(("in_cut", "in_pause", "down"), [(0, 0, 0), (2, 1, 2), (0, 1, 1)])
+def test_two_outages_count_each_worker_once(in_cut, in_pause, down):
+    measurements = load(Measurements, in_turn(fault("cut", 45, down=in_cut), fault("pause", 75, down=in_pause)))
+    row = observe(measurements, {"reproduces": "manager-outage"}, ())["manager-outage"]
+    assert row.note == f"{down} of 2 workers went down"
+
+
 def test_no_ordinary_run_rules_out_the_panic():
     assert observe(load(Measurements, starts(0, 0)), {}, ())["start-panic"].state == NOT_TESTED
 
