@@ -42,7 +42,7 @@ class Defect(t.NamedTuple):
     rpcs: tuple[str, ...] = ()
     """The RPCs that its reproducer calls, and that not every build has."""
     covered_by: tuple[str, ...] = ()
-    """The parts of qualify.yml whose evidence is as strong as its reproducer's."""
+    """The parts of qualify.yml whose evidence is as strong as its reproducer's, whatever the user's settings."""
     why_no_reproducer: str = ""
     """A clause, if it has none."""
 
@@ -76,7 +76,7 @@ def assuming(*defects: Defect) -> str:
 
 
 PLACEMENT = Defect("placement", "new replicas land on too few workers", "placement", "simulator")
-HEARTBEATS = Defect("heartbeats", "a heartbeat makes one Raft commit per container", "heartbeats", covered_by=("load",))
+HEARTBEATS = Defect("heartbeats", "a heartbeat makes one Raft commit per container", "heartbeats")
 CONTAINER_SCANS = Defect(
     "container-scans", "a lookup decodes all container records", "container-scans", needs=("sandbox",)
 )
@@ -95,13 +95,7 @@ RECORDS = Defect("records", "a deleted service's container records stay", "delet
 REVIVED_RECORDS = Defect(
     "revived-records", "a deleted container record comes back", "revived-records", rare=True, needs=("sandbox",)
 )
-LOST_UPDATES = Defect(
-    "lost-updates",
-    "an update undoes a write that overlaps it",
-    "lost-updates",
-    "simulator",
-    covered_by=("load", "services"),
-)
+LOST_UPDATES = Defect("lost-updates", "an update undoes a write that overlaps it", "lost-updates", "simulator")
 REMOVED_NODES = Defect(
     "removed-nodes", "a removed node's containers are not replaced", "removed-nodes", needs=("sandbox",)
 )

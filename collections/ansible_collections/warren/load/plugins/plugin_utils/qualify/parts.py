@@ -197,10 +197,7 @@ class Planner:
             raise ResultsError(f"part names {name}, which cannot run, because {reasons[name]}: choose other parts.")
 
         settings = {name: overrides for name, overrides in self._settings(obstacles).items() if name not in obstacles}
-        covered = {
-            name: [defect.id for defect in testable if self._covers(name, overrides, defect)]
-            for name, overrides in settings.items()
-        }
+        covered = {name: [defect.id for defect in testable if name in defect.covered_by] for name in settings}
         added = [name for name in fixed if name not in untestable and not any(name in ids for ids in covered.values())]
         if resumed and not only and not resumed.identity.get(CHOSEN):
             untestable |= {name: BEGUN_WITHOUT for name in added if name not in resumed.order()}
@@ -317,10 +314,6 @@ class Planner:
         hosts = t.cast("Mapping[str, list[str]]", self._variables["groups"]).get("managers", ())
         own = self._derive(self._reproducer_settings(defect) | self._dialect())
         return reproducers.obstacle(defect, own, len(hosts))
-
-    def _covers(self, name: str, settings: Mapping[str, object], defect: known.Defect) -> bool:
-        """Return whether a part decides a defect, so that a scorecard needs no reproducer for it."""
-        return name in defect.covered_by and reproducers.is_matched(defect, self._derive(settings))
 
     def _need(self, name: str, settings: Mapping[str, object]) -> Need | None:
         """Return what keeps a part that applies from running here."""

@@ -44,19 +44,6 @@ def obstacle(defect: Defect, cluster: Settings, manager_hosts: int) -> str:
     return ""
 
 
-def is_matched(defect: Defect, cluster: Settings) -> bool:
-    """Return whether the cluster of another part has the nodes and containers that the defect's reproducer needs."""
-    wanted = scenario_of(defect).settings
-    needs_real_workers = defect.of_worker or wanted.get("worker_kind") == "real"
-    return (
-        (_has_only_real_workers(cluster) or not needs_real_workers)
-        and (_has_only_hollow_workers(cluster) or wanted.get("worker_kind") != "hollow")
-        and _workers(cluster) >= wanted.get("workers", 1)
-        and len(cluster["manager_hosts"]) >= wanted.get("managers", 1)
-        and cluster["services"] * cluster["replicas"] >= wanted.get("services", 1) * wanted.get("replicas", 1)
-    )
-
-
 def machine_need(defect: Defect, cluster: Settings) -> Need | None:
     """Return what this machine lacks for a reproducer that runs in the sandbox."""
     if not cluster["_embedded"]:
@@ -71,19 +58,11 @@ def machine_need(defect: Defect, cluster: Settings) -> Need | None:
     return next(filter(None, needs), None)
 
 
-def _hollow_workers(cluster: Settings) -> int:
-    return cluster["hollow_workers"] + len(cluster["hollow_hosts"])
-
-
 def _workers(cluster: Settings) -> int:
     if cluster["_embedded"]:
         return len(cluster["_network"]["workers"]) or cluster["hollow_workers"]
     return len(cluster["worker_hosts"]) + cluster["hollow_workers"]
 
 
-def _has_only_hollow_workers(cluster: Settings) -> bool:
-    return not cluster["container_hosts"] and not _has_only_real_workers(cluster)
-
-
 def _has_only_real_workers(cluster: Settings) -> bool:
-    return bool(cluster["_network"]["workers"]) or not _hollow_workers(cluster)
+    return bool(cluster["_network"]["workers"]) or not (cluster["hollow_workers"] or cluster["hollow_hosts"])

@@ -166,6 +166,15 @@ def test_weaker_evidence_does_not_stand_in_for_the_reproducer(green):
     assert (card.green, card.summary["untested_fixed"]) == (True, [DEFECT])
 
 
+def test_the_reproducer_makes_up_for_too_few_races_in_the_other_parts(green):
+    for run in green.runs.values():
+        run["measurements"]["defects"]["lost-updates"] = {"state": "not tested", "note": ""}
+    assert green.row("races").state == "not tested"
+    green.add_reproducer("lost-updates", "absent")
+    green.list_as_fixed("lost-updates")
+    assert (green.outcome(), green.row("races").state) == (("pass", []), "passed")
+
+
 def test_any_part_that_sees_a_listed_defect_overrules_the_reproducer(green):
     green.add_reproducer(DEFECT, "absent")
     green.runs["services"]["measurements"]["defects"][DEFECT] = {"state": "seen", "note": "", "count": 1, "of": 1}

@@ -122,20 +122,14 @@ def test_a_scorecard_adds_only_the_reproducers_of_listed_defects_that_no_part_co
     assert found == plan(fixed="records,back-off", only=tuple(names(found)))
 
 
-@pytest.mark.parametrize(
-    ("settings", "fields", "decider"),
-    [
-        ("worker_kind: real, workers: 1", {"covered_by": ("services", "worker"), "of_worker": True}, "worker"),
-        ("worker_kind: real, workers: 1", {"covered_by": ("services",), "of_worker": True}, "orphans"),
-        ("workers: 5", {"covered_by": ("load",)}, "orphans"),
-        ("services: 51, replicas: 3", {"covered_by": ("load",)}, "orphans"),
-        ("", {"covered_by": ("restart",)}, "orphans"),
-    ],
-    ids=["real workers", "hollow workers", "fewer workers", "fewer containers", "a part that does not run"],
-)
-def test_a_part_covers_a_defect_only_with_the_cluster_of_its_reproducer(plan, declare, settings, fields, decider):
-    declare("orphans", settings, **fields)
-    assert plan(fixed="orphans").deciders("orphans") == [decider]
+def test_a_part_that_does_not_run_covers_nothing(plan, declare):
+    declare("records", covered_by=("restart",))
+    assert plan(fixed="records").deciders("records") == ["records"]
+
+
+def test_no_answer_depends_on_the_load_of_the_user(plan):
+    found = plan(fixed="heartbeats,lost-updates,manager-join", heartbeats="changes", latency_seconds=3, scale="massive")
+    assert list(map(found.deciders, found.fixed)) == [["heartbeats"], ["lost-updates"], ["leader-loss"]]
 
 
 @pytest.mark.parametrize(
