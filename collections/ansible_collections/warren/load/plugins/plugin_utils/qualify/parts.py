@@ -294,9 +294,11 @@ class Planner:
         settings |= {"scale": "small", "managers": 1, "workers": SANDBOX_WORKERS, "scenario_file": scenario.path}
         if not is_real:  # what hollow workers imitate could hide the answer, or pass for the defect
             settings["repairs"] = ",".join(dict.fromkeys([*cluster["repairs"], *known.OF_HOLLOW_WORKERS]))
+        if cluster["_network"]["workers"]:  # the sandbox can give each reproducer the workers that it was made for
+            settings["worker_kind"] = "hollow"
         settings |= scenario.settings
         if not (cluster["_embedded"] or cluster["hollow_workers"]):  # each host of the inventory is one worker
-            del settings["workers"]
+            settings["workers"] = 0
         return settings
 
     def _why_untestable(self, defect: known.Defect) -> str:

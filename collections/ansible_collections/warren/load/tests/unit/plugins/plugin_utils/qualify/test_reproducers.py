@@ -154,10 +154,18 @@ def test_what_cannot_be_tested_is_refused_or_named_in_the_plan(plan, declare, se
     assert [*parts.plan_lines(found, names(found))][-1] == f"listed as fixed, but not tested: records, because {reason}"
 
 
-def test_an_inventory_keeps_its_own_workers(plan, declare):
+def test_an_inventory_keeps_its_own_workers(plan, declare, tmp_path):
     declare("orphans", "worker_kind: real, workers: 1", of_worker=True)
     (part,) = plan(only=("orphans",), image="example.org/mine:1", **ON_HOSTS).parts
-    assert part.variables.keys().isdisjoint({"warren_load_workers", "warren_load_image"})
+    assert "warren_load_image" not in part.variables
+    facts = ONE_WORKER | part.variables
+    run = make_run(tmp_path, facts["warren_load_scenario_file"], facts, sandbox=False, binary=str(tmp_path / "tls"))
+    assert (run.workers.real, run.workers.hollow) == (1, 0)
+
+
+def test_the_sandbox_gives_real_workers_only_to_the_reproducers_that_need_them(plan):
+    kinds = setting(plan(only=("orphans", "records"), worker_kind="real"), "worker_kind")
+    assert kinds == {"orphans": "real", "records": "hollow"}
 
 
 def test_a_defect_without_a_reproducer_is_refused_with_the_reason(plan, declare):
