@@ -13,9 +13,6 @@ breaking_changes:
   - >-
     A scorecard is ``not judged`` if a real manager's goroutines or open files rose sharply, or were counted too rarely
     to rule out a leak. Run the part ``services`` too, or disable the objective ``kept-goroutines`` or ``kept-files``.
-  - >-
-    A scorecard is ``not judged`` if ``manager-outage`` is listed as fixed, but the build takes longer to mark a worker
-    down than the outage lasts. Remove that id from ``warren_load_fixed``.
 minor_changes:
   - The argument ``part`` of ``qualify.yml`` takes a list, such as ``part=load,services``.
   - The GitHub action installs the programs that the parts ``worker`` and ``hybrid`` of ``qualify`` need.
