@@ -34,15 +34,11 @@ def of_containers() -> Need | None:
     return Need(obstacle.need, obstacle.remedy) if obstacle else None
 
 
-def of_root() -> Need | None:
+def of_outage() -> Need | None:
     if sys.platform != "linux":
         return LINUX
-    return ROOT if os.geteuid() else None
-
-
-def of_outage() -> Need | None:
-    if need := of_root():
-        return need
+    if os.geteuid():
+        return ROOT
     if not shutil.which("ip"):
         return Need("iproute2", f"run {sandbox_network.install_command(['ip'])}")
     if error := network.port_rule_error():
