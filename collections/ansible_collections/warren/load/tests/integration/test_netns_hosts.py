@@ -232,8 +232,9 @@ def test_two_networks_side_by_side(hosts: Hosts, tmp_path: Path) -> None:
     assert hosts.run("worker-1", "touch /var/lib/warren/x") == ""
 
 
+@pytest.mark.parametrize("in_sight", [True, False], ids=["same pid namespace", "other pid namespace"])
 def test_two_networks_that_are_recorded_in_different_places(
-    hosts: Hosts, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    hosts: Hosts, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, in_sight: bool
 ) -> None:
     """What one has made to mount over is not removed under the mounts of the other, which the kernel would detach."""
     path = f"/var/lib/warren-load-{hosts.name}"  # which no machine has
@@ -243,7 +244,10 @@ def test_two_networks_that_are_recorded_in_different_places(
         other.up()
         hosts.up()
         assert hosts.run("worker-1", f"touch {path}/x") == ""
-        other.down()
+        with monkeypatch.context() as blind:
+            find = namespaces.find_holder_pids
+            blind.setattr(namespaces, "find_holder_pids", lambda name: find(name) if in_sight or name != "/" else {})
+            other.down()
         assert hosts.run("worker-1", f"ls {path}") == "x\n"
         hosts.down()
         other.down()

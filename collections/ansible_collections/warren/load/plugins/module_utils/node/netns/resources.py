@@ -5,11 +5,13 @@
 
 from __future__ import annotations
 
+import contextlib
+import fcntl
 import ipaddress
 import json
 import os
 import shutil
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from ..state import state_folder
@@ -24,6 +26,9 @@ CONTAINERD_ROOT = "/var/lib/containerd"
 # /tmp is not made private, because programs and Python interpreters that the hosts need may be there.
 # The private folders include the state folder, in which the Ansible roles store a node's files.
 PRIVATE_FOLDERS = ("/run", CONTAINERD_ROOT, "/var/lib/warren", state_folder.NAMESPACE_STATE_DIR)
+# Each host holds a shared lock on this folder, so that nobody removes its mount points, which would detach its mounts.
+# Unlike the host's processes, the lock is visible from other pid namespaces.
+MOUNT_LOCK = "/var/lib"
 SWITCH = "switch"
 BRIDGE = "br0"
 CONTROLLER = "controller"  # the name of this machine in each host's /etc/hosts
@@ -33,6 +38,16 @@ def hosts_file(network: Network) -> str:
     """Return the content of /etc/hosts for the network's hosts."""
     lines = ["127.0.0.1 localhost", "::1 localhost ip6-localhost", f"{network.gateway} {CONTROLLER}"]
     return "\n".join([*lines, *(f"{host.address} {host.name}" for host in network.hosts.values())]) + "\n"
+
+
+@contextlib.contextmanager
+def _mount_lock(operation: int) -> Iterator[int]:
+    handle = os.open(MOUNT_LOCK, os.O_RDONLY)
+    try:
+        fcntl.flock(handle, operation)
+        yield handle
+    finally:
+        os.close(handle)
 
 
 class NetworkResources:
@@ -110,13 +125,14 @@ class NetworkResources:
     def bring_up(self, network: Network, spec: NetworkSpec, changes: HostChanges) -> None:
         """Create or repair the hosts that need it. The network's record is saved before and after the changes."""
         self._write(network)
-        self._prepare_host_files(network)
-        holders = self.find_holder_pids()
-        self._kill_holders(pid for name, pid in holders.items() if name not in network.hosts and name != SWITCH)
-        switch = holders.get(SWITCH) or self._start_holder(SWITCH, [])
-        if not self._is_connected(switch, network):
-            self._connect(switch, network)
-        self._start_hosts([host for host in network.hosts.values() if not host.pid])
+        with _mount_lock(fcntl.LOCK_SH) as lock:
+            self._prepare_host_files(network)
+            holders = self.find_holder_pids()
+            self._kill_holders(pid for name, pid in holders.items() if name not in network.hosts and name != SWITCH)
+            switch = holders.get(SWITCH) or self._start_holder(SWITCH, [])
+            if not self._is_connected(switch, network):
+                self._connect(switch, network)
+            self._start_hosts([host for host in network.hosts.values() if not host.pid], lock)
         self._write(network)
         self._link_hosts(switch, network, changes.repaired)
         for name in changes.shaped:
@@ -140,14 +156,11 @@ class NetworkResources:
         if os.path.lexists(self.folder):
             state_folder.remove(self.folder)
         if self.mount_dirs_are_unused():
-            self._remove_mount_dirs()
+            with contextlib.suppress(BlockingIOError), _mount_lock(fcntl.LOCK_EX | fcntl.LOCK_NB):
+                self._remove_mount_dirs()
 
     def mount_dirs_are_unused(self) -> bool:
-        """Return whether the shared mount points can be removed, because no network uses them any more.
-
-        All networks on the machine are checked, wherever their records are stored, because removing a mount point
-        would detach their mounts.
-        """
+        """Return whether the shared mount points can be removed, as far as the machine's processes show."""
         network_folders = [entry.path for entry in os.scandir(self.directory) if entry.is_dir()]
         return os.path.exists(self.mount_dirs_file) and not network_folders and not namespaces.find_holder_pids("/")
 
@@ -213,18 +226,20 @@ class NetworkResources:
 
     # ---- namespaces and links
 
-    def _start_hosts(self, hosts: list[SimulatedHost]) -> None:
+    def _start_hosts(self, hosts: list[SimulatedHost], lock: int) -> None:
         if not hosts:
             return
         # containerd mounts each container as an overlay, whose layers are in its root folder.
         fits_on_disk = namespaces.can_mount_overlay(self._private_path(hosts[0], CONTAINERD_ROOT))
         in_memory = [] if fits_on_disk else [CONTAINERD_ROOT]
         for host in hosts:
-            host.record_holder(self._start_holder(host.name, self._binds(host), in_memory))
+            host.record_holder(self._start_holder(host.name, self._binds(host), in_memory, lock))
 
-    def _start_holder(self, name: str, binds: Iterable[tuple[str, str]], in_memory: Iterable[str] = ()) -> int:
+    def _start_holder(
+        self, name: str, binds: Iterable[tuple[str, str]], in_memory: Iterable[str] = (), lock: int = -1
+    ) -> int:
         try:
-            return namespaces.create_namespaces(name, binds, f"{self.folder}/{name}", in_memory)
+            return namespaces.create_namespaces(name, binds, f"{self.folder}/{name}", in_memory, lock)
         except namespaces.NamespaceError as error:
             raise NetnsError(
                 f"The kernel cannot create namespaces for host {name} ({error}): run as root on the machine itself, "

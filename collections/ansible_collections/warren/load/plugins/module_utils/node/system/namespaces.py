@@ -39,18 +39,19 @@ class NamespaceError(Exception):
 
 
 def create_namespaces(
-    hostname: str, binds: Iterable[tuple[str, str]], label: str, in_memory: Iterable[str] = ()
+    hostname: str, binds: Iterable[tuple[str, str]], label: str, in_memory: Iterable[str] = (), lock: int = -1
 ) -> int:
     """Create namespaces, and a "holder" process that keeps them alive. Return the holder's pid as seen by the caller.
 
     ``binds`` are the (source, target) pairs to bind-mount inside the namespaces, and ``in_memory`` the folders that
     then get a tmpfs. On return, all mounts are in place, but no network interface is up yet. Once the setup is
     complete, ``label`` is stored in the holder's environment, so that find_holder_pids() can find the process.
+    The holder keeps the file descriptor ``lock`` open.
     """
     read_fd, write_fd = os.pipe()
     child = fork_without_gc()
     if child == 0:
-        _fork_holder(hostname, list(binds), list(in_memory), label, write_fd)
+        _fork_holder(hostname, list(binds), list(in_memory), label, write_fd, lock)
     os.close(write_fd)
     os.waitpid(child, 0)
     with os.fdopen(read_fd, "rb") as stream:
@@ -148,7 +149,9 @@ def kill_holders(pids: Iterable[int]) -> list[int]:
     return list(survivors)
 
 
-def _fork_holder(hostname: str, binds: list[tuple[str, str]], in_memory: list[str], label: str, write_fd: int) -> None:
+def _fork_holder(
+    hostname: str, binds: list[tuple[str, str]], in_memory: list[str], label: str, write_fd: int, lock: int
+) -> None:
     """Create new namespaces, and fork the process that keeps them alive. Runs in a forked child, and never returns.
 
     The second fork is needed because only children created after unshare() join the new pid namespace.
@@ -167,7 +170,7 @@ def _fork_holder(hostname: str, binds: list[tuple[str, str]], in_memory: list[st
         for fd in os.listdir("/proc/self/fd"):
             if int(fd) > 2:
                 try:
-                    os.set_inheritable(int(fd), False)
+                    os.set_inheritable(int(fd), int(fd) == lock)
                 except OSError:
                     pass  # the descriptor that listdir() used is already closed
         os.execvpe(
