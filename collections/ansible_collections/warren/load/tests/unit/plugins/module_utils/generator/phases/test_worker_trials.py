@@ -97,7 +97,7 @@ class Warren:
             active = self._active(service)
             for record in active[service.replicas :]:
                 record.desired_state = "shutdown"
-            for key in (f"c{next(self.pids)}" for _ in range(service.replicas - len(active))):
+            for key in (f"c{next(self.pids)}" for _replica in range(service.replicas - len(active))):
                 fields = {"image": service.image, "env": service.env, "command": service.command}
                 self.records[key] = message("Container")(
                     id=key, service_id=service.id, desired_state="running", actual_state="pending", **fields

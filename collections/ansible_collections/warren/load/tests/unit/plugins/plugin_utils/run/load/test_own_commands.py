@@ -20,10 +20,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.measure.defects import
 from ansible_collections.warren.load.plugins.plugin_utils.run.load import own_commands
 from ansible_collections.warren.load.tests.support.runs import FakeHost
 
-KINDS = [
+KINDS = (
     {"image": "a", "replicas": 1, "command": ["serve", "s3cret"], "env": {"TOKEN": "t0ken"}},
     {"image": "a", "replicas": 1},
-]
+)
 
 
 def a_run(kinds=KINDS, fixed=("commands",), step_settings=(), *, has_user_tasks=False):
