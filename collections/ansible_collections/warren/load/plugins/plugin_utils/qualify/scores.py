@@ -115,7 +115,8 @@ def _score(check: Guarantee, plan: Qualification, parts: Sequence[PartResult], f
         return Score(check, KNOWN_DEFECT, ", ".join(defects), part_by_defect[defects[0]], defects)
     if reason := check.doubt(measurements_by_part(parts)):
         # answers.py decides whether a doubt about a known defect matters.
-        return Score(check, NOT_TESTED, reason, proving_part, owed=not check.defects)
+        doubted = next((part for part in check_parts if check.doubt(measurements_by_part([part])) == reason), None)
+        return Score(check, NOT_TESTED, reason, doubted or proving_part, owed=not check.defects)
     return Score(check, PASSED, "", proving_part, judgement=target)
 
 

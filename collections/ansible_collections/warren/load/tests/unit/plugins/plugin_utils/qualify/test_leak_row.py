@@ -159,3 +159,4 @@ def test_a_large_rise_is_never_ticked(tmp_path, part, counts, state, verdict):
     row = next(row for row in card.rows if row.check.id == "leaks")
     assert (row.state, card.verdict) == (state, verdict)
     assert ("from 35 to 935 goroutines" in row.reason) == (state == "not tested")
+    assert state == "passed" or row.part.name == part
