@@ -15,7 +15,7 @@ import time
 import typing as t
 from collections import Counter, defaultdict
 
-from ..records.call_counts import CallCounts, Timeout
+from ..records.call_counts import CallCounts, Hang, Timeout
 from ..records.record import ABSENT
 from .errors import (
     FROM_HANDLER,
@@ -47,6 +47,7 @@ class CallTimes:
         self._refused: dict[str, Counter[str]] = defaultdict(Counter)
         self._wrong: dict[str, Counter[str]] = defaultdict(Counter)
         self._timeouts: dict[str, list[Timeout]] = defaultdict(list)
+        self._hangs: dict[str, list[Hang]] = defaultdict(list)
         self.revived: set[str] = set()  # the ids of container records
         self.checks: CallTimes | None = None
 
@@ -78,7 +79,12 @@ class CallTimes:
     def add_hung(self, method: str, errors: Mapping[str, int]) -> None:
         """Count the errors of a call that timed out or lost its connection on every retry as Warren's fault."""
         for text, count in errors.items():
-            _count_message(self._refused[method], text, count)
+            _count_message(self._refused[method], str(text), count)
+
+    def add_hang(self, method: str, calls: int, seconds: float) -> None:
+        """Record that this many of the hung calls timed out, within the last ``seconds``."""
+        now = time.time()
+        self._hangs[method].append(Hang(calls=calls, sent=now - seconds, failed=now))
 
     def add_timeout(self, error: WarrenError) -> None:
         """Record that no change of leader explains a timeout, which has already been counted as a failure."""
@@ -106,6 +112,7 @@ class CallTimes:
             wrong=dict(self._wrong[method]),
             revived=len(self.revived) if method == "ListContainers" else 0,
             timeouts=list(self._timeouts.get(method, ())) or ABSENT,
+            hangs=list(self._hangs.get(method, ())) or ABSENT,
         )
 
 

@@ -20,6 +20,14 @@ class Timeout(Record):
     failed: float
 
 
+class Hang(Record):
+    """Refused calls that all timed out between two Unix times."""
+
+    calls: int
+    sent: float
+    failed: float
+
+
 class CallCounts(Record):
     """The latencies and error counts of one RPC's calls. Errors are counted by their message."""
 
@@ -29,6 +37,7 @@ class CallCounts(Record):
     refused: Mapping[str, int] = ABSENT
     from_handler: t.Optional[Mapping[str, int]] = ABSENT  # Warren's fault unless the cluster was disturbed
     timeouts: Sequence[Timeout] = ABSENT  # Warren's fault unless the cluster was overloaded
+    hangs: Sequence[Hang] = ABSENT
     wrong: Mapping[str, int] = ABSENT  # the incorrect replies, by what was wrong
     revived: Whole = ABSENT  # the retired records that were gone from one reply and back in a later one
     checks: CallCounts = ABSENT  # the same for the calls of checks, if any of their failures may be Warren's fault

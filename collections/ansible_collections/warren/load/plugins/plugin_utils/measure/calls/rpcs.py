@@ -11,7 +11,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from ....module_utils.api.call_times import bucket_to_ms
 from ....module_utils.api.errors import is_from_handler
 from ....module_utils.api.schema import METHODS
-from ....module_utils.records.call_counts import CallCounts, Timeout
+from ....module_utils.records.call_counts import CallCounts, Hang, Timeout
 from ....module_utils.records.figures import Figure
 from ....module_utils.records.measurements.calls import RpcRow, RpcTotals, Wait
 from ....module_utils.records.step import StepRecord
@@ -50,8 +50,10 @@ def rpc_totals(
         refused.example = next(iter(refused_rows[0].errors))
     totals = RpcTotals(rows=rows, refused=refused)
     timeouts = [] if faults or search else [call for method in METHODS for call in _timeouts(of_checks, method)]
-    if timeouts and sum(call.failed - call.sent >= MIN_WAIT for call in timeouts) == refused.value:
-        totals.waited = Wait(start=min(call.sent for call in timeouts), end=max(call.failed for call in timeouts))
+    waits = [Hang(calls=1, sent=call.sent, failed=call.failed) for call in timeouts]
+    waits += [hang for table in callers[GENERATOR] for counts in table.values() for hang in counts.hangs]
+    if waits and sum(wait.calls for wait in waits if wait.failed - wait.sent >= MIN_WAIT) == refused.value:
+        totals.waited = Wait(start=min(wait.sent for wait in waits), end=max(wait.failed for wait in waits))
     return totals if rows else RpcTotals()
 
 

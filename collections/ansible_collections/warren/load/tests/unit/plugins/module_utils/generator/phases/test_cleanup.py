@@ -10,6 +10,7 @@ import types
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NoLeader, OutcomeUnknown, Unreachable
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.generator.engine import loop, status
@@ -17,8 +18,13 @@ from ansible_collections.warren.load.plugins.module_utils.generator.engine.repor
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import cleanup
 from ansible_collections.warren.load.plugins.module_utils.generator.polling import retries
 from ansible_collections.warren.load.plugins.module_utils.generator.removal import purge
+from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.node.processes import supervision
 from ansible_collections.warren.load.plugins.module_utils.records import events as ev
+from ansible_collections.warren.load.plugins.plugin_utils.run.end.fold import fold
+from ansible_collections.warren.load.tests.confusion.worlds import rows
+from ansible_collections.warren.load.tests.support.observations import observations_of
+from ansible_collections.warren.load.tests.support.process_measures import mark_cpu_shortages
 
 from .conftest import OTHER_RUN_ID, RUN_ID, DoubleClient
 
@@ -496,6 +502,35 @@ def test_slow_deletes_of_a_discarded_cluster_leave_no_leftovers(run_phase, clust
     assert ran.reporter.problems == [
         f"the deletes were stopped after 0.3 s with {left} services to go, as the cluster is discarded"
     ]
+
+
+@pytest.mark.parametrize(
+    ("slowest_ms", "wait", "error", "verdict"),
+    [
+        (2000, 0.9, TIMED_OUT, "invalid"),
+        (2000, 0.0, TIMED_OUT, "fail"),
+        (10, 0.9, TIMED_OUT, "fail"),
+        (2000, 0.9, OutcomeUnknown("connection reset", "UNAVAILABLE", "DeleteService"), "fail"),
+    ],
+    ids=["starved manager", "idle host", "among fast calls", "no timeout"],
+)
+def test_the_verdict_on_deletes_that_hang(run_phase, cluster, monkeypatch, slowest_ms, wait, error, verdict):
+    async def delete(_service_id, _done):
+        call_times.current()._failed["DeleteService"][str(error)] += 1
+        raise error
+
+    fill(cluster)
+    deleting(cluster, monkeypatch, delete)
+    monkeypatch.setattr(purge, "HUNG_TIMEOUT_DISCARDING", 3.0)
+    calls, began = call_times.CallTimes(), time.time() - 5
+    monkeypatch.setattr(call_times, "current", lambda: calls)
+    run_phase(cleanup, DISCARDING)
+    rpcs = calls.counts() | {"ListServices": {"answered": {str(call_times._bucket(slowest_ms)): 1}}}
+    waits = " ".join(f"{began + second}:{1000 * wait * second}" for second in range(60))
+    resources = {"managers": [{"name": "m1", "host": "m1", "cpu_wait": waits}]}
+    measurements = fold([], {"cleanup": {"rpcs": rpcs}}, {}, observations_of())["measurements"]
+    judged = judge(mark_cpu_shortages(measurements, resources, {}), {}, rows(), scale="small")["judgements"]
+    assert next(row["verdict"] for row in judged if row["id"] == "calls-refused") == verdict
 
 
 def test_one_delete_that_hangs_does_not_hold_up_the_others(run_phase, cluster, monkeypatch):
