@@ -833,6 +833,7 @@
   folded: true
   if_missed: "{value} did not stop cleanly"
   sentence: Every manager and worker that the run stops ends on SIGTERM, without a panic.
+  junit_name: Every manager and worker that the run stops ends on SIGTERM, without a panic.
   source: "Warren's commands shut down in order on SIGTERM"
   statistic: count
   path: endings.unclean
