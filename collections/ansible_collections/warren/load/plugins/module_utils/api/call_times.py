@@ -20,6 +20,7 @@ from ..records.record import ABSENT
 from .errors import (
     FROM_HANDLER,
     REFUSAL,
+    TIMEOUT,
     NotFound,
     NotLeader,
     WarrenError,
@@ -76,15 +77,16 @@ class CallTimes:
             if not judged and REFUSAL in facts_of(text):
                 _count_message(self._refused[method], str(text), count)
 
-    def add_hung(self, method: str, errors: Mapping[str, int]) -> None:
-        """Count the errors of a call that timed out or lost its connection on every retry as Warren's fault."""
+    def add_hung(self, method: str, errors: Mapping[str, int], seconds: float | None = None) -> None:
+        """Count the errors of a call that timed out or lost its connection on every retry as Warren's fault.
+
+        ``seconds`` is for how long it has hung, if that is known.
+        """
         for text, count in errors.items():
             _count_message(self._refused[method], str(text), count)
-
-    def add_hang(self, method: str, calls: int, seconds: float) -> None:
-        """Record that this many of the hung calls timed out, within the last ``seconds``."""
-        now = time.time()
-        self._hangs[method].append(Hang(calls=calls, sent=now - seconds, failed=now))
+        if seconds is not None:
+            now, timed_out = time.time(), sum(having(TIMEOUT, errors).values())
+            self._hangs[method].append(Hang(calls=timed_out, sent=now - seconds, failed=now))
 
     def add_timeout(self, error: WarrenError) -> None:
         """Record that no change of leader explains a timeout, which has already been counted as a failure."""

@@ -17,7 +17,6 @@ import typing as t
 MANUAL = "docs/known-defects.md"
 IMITATED_WORKER = "v1.6.0's worker"
 # What a run records about a defect. It is absent only if this run would have shown it.
-DefectState = t.Literal["seen", "absent", "not tested"]
 SEEN: t.Final = "seen"
 ABSENT: t.Final = "absent"
 NOT_TESTED: t.Final = "not tested"

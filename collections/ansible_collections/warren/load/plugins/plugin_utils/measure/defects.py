@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils.api.known_defects import ABSENT, DEFECTS, NOT_TESTED, SEEN, Defect, DefectState
+from ...module_utils.api.known_defects import ABSENT, DEFECTS, NOT_TESTED, SEEN, Defect
 from ...module_utils.judge.model import Verdict
 from ...module_utils.records.measurements.checks import Commands, DefectSigns, Races
-from ...module_utils.records.measurements.defects import DefectRow
+from ...module_utils.records.measurements.defects import DefectRow, DefectState
 from ...module_utils.records.step import StepRecord
 from .calls.final_checks import checks_in
 from .sightings import managers, records, scheduling, workers, writes

@@ -8,7 +8,8 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterator, Sequence
 
-from ...module_utils.api.known_defects import ABSENT, DEFECTS, MANUAL, NOT_TESTED, SEEN, Defect, DefectState
+from ...module_utils.api.known_defects import ABSENT, DEFECTS, MANUAL, NOT_TESTED, SEEN, Defect
+from ...module_utils.records.measurements.defects import DefectState
 from ...module_utils.text.units import all_of
 from .part_results import PartResult
 from .parts import HYBRID, Qualification

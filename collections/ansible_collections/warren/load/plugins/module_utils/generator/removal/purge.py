@@ -25,7 +25,7 @@ import typing as t
 from collections import Counter
 
 from ...api import call_times
-from ...api.errors import TIMEOUT, NotFound, WarrenError, having, is_transient, outcome_is_unknown, text_of
+from ...api.errors import NotFound, WarrenError, is_transient, outcome_is_unknown, text_of
 from ...api.schema import message
 from ...api.timers import HEARTBEAT
 from ...api.worker_limits import PURGE_MARK
@@ -196,9 +196,7 @@ class Cleanup:
             self.deletes.report_hanging()
         if hanging_seconds >= timeout and not self.hung:
             self.hung = True
-            call_times.current().add_hung("DeleteService", self._unanswered)
-            timed_out = having(TIMEOUT, self._unanswered)
-            call_times.current().add_hang("DeleteService", sum(timed_out.values()), hanging_seconds)
+            call_times.current().add_hung("DeleteService", self._unanswered, hanging_seconds)
             self._reporter.problems.append(
                 f"the deletes were given up with {pluralize(len(self.services_left), 'service')} to go, because "
                 f"DeleteService had neither answered nor deleted anything for {timeout:g} s"

@@ -10,11 +10,13 @@ import typing as t
 from ..figures import Whole
 from ..record import ABSENT, Record
 
+DefectState = t.Literal["seen", "absent", "not tested"]
+
 
 class DefectRow(Record):
     """What the run saw of a known defect. It showed in ``count`` of its chances (``of``)."""
 
-    state: t.Literal["seen", "absent", "not tested"]
+    state: DefectState
     count: Whole = ABSENT
     of: Whole = ABSENT
     doubtful: bool = ABSENT  # its symptom showed, but a crash or failed heartbeats may explain that

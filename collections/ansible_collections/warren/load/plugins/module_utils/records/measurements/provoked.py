@@ -5,13 +5,11 @@
 
 from __future__ import annotations
 
-import typing as t
 from collections.abc import Sequence
 
 from ..figures import Bytes, ContainerCount, Milliseconds, Moment, RecordCount, Seconds, ServiceCount
 from ..record import ABSENT, Record
-
-Outcome = t.Literal["seen", "absent", "not tested"]
+from .defects import DefectState
 
 
 class ExitLoop(Record):
@@ -19,7 +17,7 @@ class ExitLoop(Record):
 
     kind: str
     service: str
-    outcome: Outcome
+    outcome: DefectState
     waits: Sequence[float]  # the seconds from each exit to its replacement. The last may have been cut short
 
 
@@ -28,7 +26,7 @@ class HeldUpdate(Record):
 
     kind: str
     service: str
-    outcome: Outcome
+    outcome: DefectState
     replicas: int
     fewest: int  # the fewest replicas that were available
     held: Seconds = ABSENT  # since the first replacement that never ran was placed

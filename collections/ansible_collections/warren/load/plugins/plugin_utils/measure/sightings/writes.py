@@ -32,7 +32,7 @@ def _lost_updates(run: MeasuredRun) -> Sighting | None:
     if races.too_few and not doubt:
         doubt = f"too few were of {races.too_few[0]}"
     if doubt:
-        return sighting._replace(doubt=doubt) if run.reproduces == known.LOST_UPDATES.id else None
+        return run.undecided(known.LOST_UPDATES, sighting.note, doubt)
     note = f"{sighting.note}, in {pluralize(len(races.pairings), 'pairing')} of RPCs"
     return sighting._replace(note=note) if races.pairings else None
 

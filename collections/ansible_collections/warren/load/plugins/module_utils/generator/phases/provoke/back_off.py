@@ -15,7 +15,8 @@ import typing as t
 
 from ....api.known_defects import ABSENT, NOT_TESTED, SEEN
 from ....api.timers import RECONCILER_TICK, SCHEDULER_TICK
-from ....records.measurements.provoked import ExitLoop, Outcome, ProvokeResult
+from ....records.measurements.defects import DefectState
+from ....records.measurements.provoked import ExitLoop, ProvokeResult
 from ...polling.observing import is_active
 from ...workload import GLOBAL, REPLICATED
 from .bench import COMPLETE, FAILED, RUNNING
@@ -45,7 +46,7 @@ KINDS = {
 }
 
 
-def outcome_of(waits: list[float], placement: float) -> Outcome:
+def outcome_of(waits: list[float], placement: float) -> DefectState:
     """Judge a service's waits so far, given the seconds that a new service may wait for its container."""
     long_wait = placement + HELD_BACK
     if sum(itertools.takewhile(lambda wait: wait >= long_wait, reversed(waits))) >= 2 * long_wait:
@@ -59,7 +60,7 @@ def outcome_of(waits: list[float], placement: float) -> Outcome:
 class _Loop:
     kind: str
     service: ServiceRecord
-    outcome: Outcome = NOT_TESTED
+    outcome: DefectState = NOT_TESTED
     exited: set[str] = dataclasses.field(default_factory=set)
     exited_at: float | None = None  # None while the service has a container
     waits: list[float] = dataclasses.field(default_factory=list)

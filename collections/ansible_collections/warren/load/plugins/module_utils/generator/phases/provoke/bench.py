@@ -14,6 +14,7 @@ from ....api import hollow_nodes
 from ....api.errors import NotFound, WarrenError
 from ....api.schema import message
 from ....api.timers import HEARTBEAT
+from ....records.defaults import IMAGE
 from ....records.run_names import node_prefix, probe_name
 from ...checks.writer import Writer
 from ...checks.writes import CREATE, DELETE, UPDATE
@@ -29,7 +30,6 @@ if t.TYPE_CHECKING:
     from ....records.messages import ContainerRecord, NodeRecord, ServiceRecord
     from ...engine.reporter import Reporter
 
-IMAGE = "registry.k8s.io/pause:3.9"  # nothing pulls it
 RESOURCES = {"cpu_cores": 64, "memory_bytes": 256 << 30, "disk_bytes": 1 << 40}
 POLL_INTERVAL = 0.25
 SET_UP_TIMEOUT = 60.0  # seconds for each thing that a trial awaits before it can begin

@@ -15,9 +15,11 @@ import typing as t
 from ....api.known_defects import ABSENT, NOT_TESTED, SEEN
 from ....api.rollout_rpcs import UPDATE
 from ....api.schema import message
-from ....records.measurements.provoked import HeldUpdate, Outcome, ProvokeResult
+from ....records.defaults import IMAGE
+from ....records.measurements.defects import DefectState
+from ....records.measurements.provoked import HeldUpdate, ProvokeResult
 from ...polling.observing import is_running
-from .bench import FAILED, IMAGE, PENDING, RUNNING
+from .bench import FAILED, PENDING, RUNNING
 
 if t.TYPE_CHECKING:
     from ....records.messages import ContainerRecord, ServiceRecord
@@ -71,7 +73,7 @@ class _Update:
         return None if self.held_since is None else round(time.monotonic() - self.held_since, 1)
 
     @property
-    def outcome(self) -> Outcome:
+    def outcome(self) -> DefectState:
         if self.fewest < REPLICAS - 1:
             return SEEN
         return ABSENT if self.is_finished or (self.held or 0.0) >= HOLD else NOT_TESTED
