@@ -104,6 +104,7 @@ class Fact(enum.Flag):
     STRAY = enum.auto()  # containers were placed on a node that never existed
     CANNOT_START = enum.auto()  # containers are missing because their starts failed, and not by a timeout
     SURPLUS = enum.auto()  # of containers that replace none
+    OUTDATED = enum.auto()  # each service that did not converge has all its replicas, some with the old image
     HAD_FAULT = enum.auto()
     MET_WITHOUT_WAIT = enum.auto()  # without the managers' wait for a CPU, the value would not fail
     GENERATOR_LAGGED = enum.auto()  # enough to change the verdict
@@ -201,6 +202,7 @@ TABLE = (
     Blame((UNFINISHED_WORK.name,), Fact.STARVED, TEST_BED, BUSY_HOST, Fact.UNPLACED | Fact.STRAY | Fact.CANNOT_START),
     Blame((PHASE,), Fact.STARVED | Fact.MISS_INVALID, TEST_BED, BUSY_HOST),
     # A miss on a busy host. Calls pile up in a starved manager's memory, and late heartbeats replace containers.
+    Blame(("update-finished",), Fact.OUTDATED, WARREN, BUILD),
     Blame(_UNFINISHED, Fact.STARVED_IN_ITS_PHASE, TEST_BED, BUSY_HOST),
     Blame(("resources.manager_rss_max",), Fact.STARVED_IN_AWAIT, TEST_BED, BUSY_HOST),
     Blame(("invariants.containers_changed",), Fact.STARVED_IN_AWAIT, TEST_BED, BUSY_HOST, unless=Fact.SURPLUS),

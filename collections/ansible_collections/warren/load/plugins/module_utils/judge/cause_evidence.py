@@ -104,7 +104,7 @@ def few_got_the_old_image(case: CauseCase) -> bool:
     """
     update = case.measurements.rolling_update
     outdated = update.old_image or 0
-    return 0 < outdated == update.unconverged and outdated <= MAX_OLD_IMAGES and 2 * outdated < (update.services or 0)
+    return update.ended_outdated and outdated <= MAX_OLD_IMAGES and 2 * outdated < (update.services or 0)
 
 
 def counted(count: Callable[[Measurements], float | None]) -> Need:

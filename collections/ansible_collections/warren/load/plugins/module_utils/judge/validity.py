@@ -181,6 +181,7 @@ def _late_workers(run: Measurements, goroutines: float) -> Fact:
             Fact.LATE_WORKER: max(by_worker.values(), default=0) >= LATE_CALLS,
             Fact.UNPLACED: any((wait.unplaced_for or 0) >= MAX_UNPLACED for wait in waits),
             Fact.SURPLUS: surplus(run),
+            Fact.OUTDATED: run.rolling_update.ended_outdated,
             Fact.HAD_FAULT: run.faults.count,
         }
     )

@@ -60,3 +60,8 @@ class RollingUpdateResult(RolloutResult):
     images: Sequence[str] = ABSENT
     same_image: bool = ABSENT
     old_image: t.Annotated[ServiceCount, Doc("The services whose new replicas have the previous image.")] = ABSENT
+
+    @property
+    def ended_outdated(self) -> bool:
+        """Whether Warren had nothing left to do, although it left the old image in some services."""
+        return bool(self.old_image) and self.old_image == self.unconverged

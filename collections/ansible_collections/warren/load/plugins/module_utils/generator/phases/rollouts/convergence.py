@@ -48,7 +48,7 @@ class RolloutTarget:
     died: set[str] = dataclasses.field(default_factory=set)
     updated: int = 0  # available replicas that already have the requested configuration
     stopping: int = 0  # replicas marked for shutdown but still reported as running
-    outdated: bool = False  # the update has replaced replicas, and all run, but some still have the previous image
+    outdated: bool = False  # the update has retired replicas, and all run, but some still have the previous image
     fewest: int = 0
     fewest_bound: int = 0
     downtime: float = 0.0
@@ -79,9 +79,7 @@ class RolloutTarget:
             if record.id in self.retired
         )
         has_converged = self.updated == len(active) == self.replicas
-        self.outdated = (
-            len(active) == len(available) == self.replicas and available != self.original and not has_converged
-        )
+        self.outdated = len(active) == len(available) == self.replicas and bool(self.retired) and not has_converged
         self.converged = (self.converged or (since, now)) if has_converged else None
 
     def _is_current(self, record: ContainerRecord) -> bool:

@@ -76,3 +76,13 @@ def test_a_shortage_during_the_late_calls_is_enough_to_excuse_goroutines():
         "hollow": {"nodes": 100, "missed_deadlines": 900, "cpu_shortage": STARVED},
     }
     assert verdict("kept-goroutines", run, {}, "scorecard") == "invalid"
+
+
+@pytest.mark.parametrize("late_workers", [{}, {"Heartbeat": {"hollow-1": 5}}])
+@pytest.mark.parametrize(("old_image", "expected"), [(0, "invalid"), (1, "invalid"), (2, "fail")])
+def test_an_update_that_ended_with_the_old_image_was_not_merely_late(old_image, expected, late_workers):
+    run = {
+        "rolling_update": {"services": 6, "unconverged": 2, "old_image": old_image, "cpu_shortage": STARVED},
+        "hollow": {"nodes": 100, "missed_by": late_workers},
+    }
+    assert verdict("update-finished", run) == expected

@@ -107,6 +107,10 @@ def test_a_service_is_outdated_if_the_update_reached_it_and_left_the_old_image(p
     assert follow("a b", poll).outdated == outdated
 
 
+def test_a_service_is_outdated_if_every_order_to_stop_was_undone():
+    assert follow("a b", "a- b-", "a b").outdated
+
+
 def test_a_redeploy_of_the_same_image_needs_new_containers():
     assert follow("a b", "a b", image="old").converged is None
     assert follow("a b", "x y", image="old").converged
