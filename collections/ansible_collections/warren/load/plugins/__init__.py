@@ -35,3 +35,4 @@ if "ansible.cli" in sys.modules:
         _refuse_old_python()
     if "SUDO_UID" in os.environ:
         importlib.import_module(f"{__name__}.plugin_utils.results.sudo_traces").prevent()
+    importlib.import_module(f"{__name__}.plugin_utils.ansible_glue.bytecode").use()

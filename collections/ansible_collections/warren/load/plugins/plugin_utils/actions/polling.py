@@ -1,14 +1,18 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Poll an asynchronous module with one shell command."""
+"""Poll an asynchronous module: with one shell command, or through its files if it runs on this machine."""
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import json
+import os
 import re
+import time
 import typing as t
+from pathlib import Path
 
 from ...module_utils.text import untrusted
 
@@ -18,8 +22,7 @@ if t.TYPE_CHECKING:
 
 FIRST_POLL = 0.2  # seconds until the first poll, kept short so that a quick phase returns at once
 POLL = 1.0  # seconds between polls
-LOCAL_POLL = 0.25  # initial poll interval in seconds for a local module, where a poll costs only 4 to 10 ms of CPU
-POLL_SHARE = 1 / 20  # a local module's poll interval grows to this fraction of the phase's elapsed time
+LOCAL_LOOK = 0.05  # seconds between two looks for the result of a local module
 MAX_STATUS_BYTES = 65536  # maximum number of bytes to read from status.json
 MARK = "--warren.load--"
 
@@ -52,21 +55,53 @@ def parse_poll(stdout: str) -> Poll | None:
     parts = re.split(rf"^{MARK}\s*$", stdout, flags=re.MULTILINE)
     if len(parts) != 3:
         return None
-    raw = parts[1].strip()
+    return _poll_of(parts[0], parts[1].strip(), {"yes": True, "no": False}.get(parts[2].strip()))
+
+
+def poll_here(work_dir: str, results_file: str, pid: int | None) -> Poll:
+    """Do what poll_command() does, for a module that runs on this machine as this user."""
+    with contextlib.suppress(OSError):
+        Path(work_dir, "lease").touch()
+    status = _head(f"{work_dir}/status.json", MAX_STATUS_BYTES)
+    return _poll_of(status, _head(results_file, untrusted.MAX_REPLY_BYTES).strip(), _is_alive(pid) if pid else None)
+
+
+def pause_here(seconds: float, results_file: str) -> None:
+    """Sleep, but wake up as soon as a local module's result has replaced the note that it has started."""
+    end, first = time.monotonic() + seconds, _inode(results_file)
+    while (seconds_left := end - time.monotonic()) > 0 and _inode(results_file) == first:
+        time.sleep(min(seconds_left, LOCAL_LOOK))
+
+
+def _poll_of(status: str, raw: str, alive: bool | None) -> Poll:
     result = _parse_json_object(raw)
     # While the module runs, the async wrapper's file holds {"started": true, "finished": false}.
     # The module's final result has neither "started" nor "finished".
     is_finished = bool(result) and not ("started" in result and not result.get("finished"))
-    is_alive = {"yes": True, "no": False}.get(parts[2].strip())
-    return Poll(_parse_json_object(parts[0]), result if is_finished else None, raw, is_alive)
+    return Poll(_parse_json_object(status), result if is_finished else None, raw, alive)
 
 
-def longest_pause(age: float, *, here: bool) -> float:
-    """Return the maximum seconds between polls for a phase that has been running for ``age`` seconds.
+def _head(path: str, size: int) -> str:
+    try:
+        with open(path, "rb") as file:
+            return file.read(min(size, os.fstat(file.fileno()).st_size)).decode(errors="replace")
+    except OSError:
+        return ""
 
-    ``here`` is true if the module runs on the controller.
-    """
-    return min(POLL, max(LOCAL_POLL, age * POLL_SHARE)) if here else POLL
+
+def _inode(path: str) -> int | None:
+    try:
+        return os.stat(path).st_ino
+    except OSError:
+        return None
+
+
+def _is_alive(pid: int) -> bool:
+    try:
+        os.kill(pid, 0)
+    except OSError:
+        return False
+    return True
 
 
 def _parse_json_object(text: str) -> dict[str, object]:

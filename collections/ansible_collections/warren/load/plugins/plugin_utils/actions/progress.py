@@ -5,10 +5,10 @@
 """Run a module on its host and show its progress live.
 
 Modules cannot print, and ``async`` with ``poll`` reports only that a job is still running. So the action plugin starts
-its module asynchronously, and polls the engine's ``status.json`` and the job's result about once a second, with one
-shell command. That command also renews a lease. The engine stops when the lease expires, because neither Ctrl-C nor
-the death of this process reaches an asynchronous module. If this process sees ansible-playbook end, it revokes the
-lease, and the engine stops at its next check.
+its module asynchronously, and polls the engine's ``status.json`` and the job's result about once a second. Each poll
+also renews a lease. The engine stops when the lease expires, because neither Ctrl-C nor the death of this process
+reaches an asynchronous module. If this process sees ansible-playbook end, it revokes the lease, and the engine stops at
+its next check.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from ...module_utils.text.masking import masked
 from ..ansible_glue import ansible_compat
 from ..settings.follow_up import advise
 from .playbook_process import Ended, playbook_pid, raise_on_signals
-from .polling import FIRST_POLL, MARK, Poll, longest_pause, parse_poll, poll_command
+from .polling import FIRST_POLL, MARK, POLL, Poll, parse_poll, pause_here, poll_command, poll_here
 from .progress_display import StepProgress
 from .unreachable_hosts import ReachingAction, unreachable_reason
 
@@ -212,16 +212,18 @@ class ProgressAction(ReachingAction):
         self, work_dir: str, results_file: str, limit: float, parent_pid: int, progress: StepProgress
     ) -> dict[str, object]:
         """Poll until the module has a result, the host or the engine stops responding, or the time limit passes."""
-        shell = self._connection._shell
         job = _Job(results_file, limit, deadline_moves=self.deadline_moves)
         pause = FIRST_POLL
-        is_local = getattr(self._connection, "transport", "") == "local"
+        is_here = self._can_open(work_dir, results_file)
         while True:
-            time.sleep(pause)
+            if is_here:
+                pause_here(pause, results_file)
+            else:
+                time.sleep(pause)
             if os.getppid() != parent_pid:
                 raise Ended
-            pause = min(longest_pause(time.monotonic() - job.started_at, here=is_local), pause * 1.5)
-            poll = self._poll_once(poll_command(shell.quote, work_dir, results_file, job.pid))
+            pause = min(POLL, pause * 1.5)
+            poll = poll_here(work_dir, results_file, job.pid) if is_here else self._poll_host(work_dir, job)
             now = time.monotonic()
             if poll is None:
                 if now - job.answered_at > UNRESPONSIVE_TIMEOUT:
@@ -280,8 +282,13 @@ class ProgressAction(ReachingAction):
         except AnsibleConnectionFailure:
             pass
 
-    def _poll_once(self, command: str) -> Poll | None:
+    def _can_open(self, *paths: str) -> bool:
+        """Return whether these paths of the host name the same files for this process, and for the same user."""
+        return self._connection.transport == "local" and not self._connection.become and all(map(os.path.isabs, paths))
+
+    def _poll_host(self, work_dir: str, job: _Job) -> Poll | None:
         """Run the poll command and parse its output. Return None if the host gave no complete answer."""
+        command = poll_command(self._connection._shell.quote, work_dir, job.results_file, job.pid)
         try:
             reply = self._low_level_execute_command(command)
         except AnsibleConnectionFailure:

@@ -31,6 +31,7 @@ from ansible.utils.display import Display
 
 from ...module_utils.node.netns.resources import PRIVATE_FOLDERS
 from ..paths import COLLECTION
+from . import bytecode
 from .variables import Variables
 
 if t.TYPE_CHECKING:
@@ -240,13 +241,11 @@ def launch_script(import_name: str, module_args: dict[str, object]) -> bytes:
         "init_globals": None,
     }
     inspect.signature(importlib.import_module(LOADER).run_module).bind(**arguments)
-    # Ansible keeps its packed modules in that folder too, and deletes it when the playbook ends.
-    cache = str(constants.DEFAULT_LOCAL_TMP)
     return os.fsencode(
         SCRIPT.format(
             python=sys.executable,
             launcher=os.path.join(os.path.dirname(__file__), "launcher.py"),
-            arguments=(COLLECTION, ANSIBLE, cache, LOADER, arguments),
+            arguments=(COLLECTION, ANSIBLE, bytecode.CACHE, LOADER, arguments),
         )
     )
 

@@ -30,8 +30,10 @@ from types import CodeType
 
 
 def compiled(path: str, source: bytes, cache: str) -> CodeType:
-    """Compile a file, or load what an earlier module compiled into the folder ``cache``. The folder may be gone."""
+    """Compile a file, or load what an earlier process compiled into the folder ``cache``. The folder may be gone."""
     try:
+        if os.stat(cache).st_uid != os.geteuid():  # somebody else has made a folder of that name since
+            raise PermissionError
         with open(f"{cache}/{source_hash(os.fsencode(path) + source).hex()}.code", "a+b") as file:
             fcntl.flock(file, fcntl.LOCK_EX)  # modules that start together wait for the first to compile
             file.seek(0)
@@ -46,28 +48,31 @@ def compiled(path: str, source: bytes, cache: str) -> CodeType:
     return code
 
 
-def launch(collection: str, ansible: str, cache: str, loader: str, arguments: dict[str, object]) -> None:
-    """Run a module through Ansible's ``loader``. The collection's bytecode goes to ``cache``, not to __pycache__."""
+def finder_in(folder: str, cache: str) -> FileFinder:
+    """Return Python's own finder for a folder, except that it compiles each file at most once.
+
+    Python keeps no bytecode under sudo or in a read-only installation. It then comes from the folder ``cache``.
+    """
 
     class CachingLoader(SourceFileLoader):
-        def get_code(self, fullname: str) -> CodeType:
-            return compiled(self.path, self.get_data(self.path), cache)
-
-    class LibraryLoader(SourceFileLoader):
         def source_to_code(self, *_source: object, **_options: object) -> CodeType:  # type: ignore[override]
             """Python calls this only for a file without valid bytecode."""
             return compiled(self.path, self.get_data(self.path), cache)
 
-    def find_in_collection(path: str) -> FileFinder:
-        if path != collection and not path.startswith(f"{collection}/plugins"):
-            raise ImportError
-        return FileFinder(path, (CachingLoader, [".py"]))
+    loaders = (ExtensionFileLoader, EXTENSION_SUFFIXES), (CachingLoader, [".py"]), (SourcelessFileLoader, [".pyc"])
+    return FileFinder(folder, *loaders)
 
-    if sys.dont_write_bytecode:  # as under sudo, where every module would compile Ansible and the libraries again
-        loaders = (ExtensionFileLoader, EXTENSION_SUFFIXES), (LibraryLoader, [".py"]), (SourcelessFileLoader, [".pyc"])
-        sys.path_hooks.insert(0, FileFinder.path_hook(*loaders))
-        sys.path_importer_cache.clear()
-    sys.path_hooks.insert(0, find_in_collection)
+
+def launch(collection: str, ansible: str, cache: str, loader: str, arguments: dict[str, object]) -> None:
+    """Run a module through Ansible's ``loader``."""
+
+    def path_hook(path: str) -> FileFinder:
+        if not os.path.isdir(path):
+            raise ImportError
+        return finder_in(path, cache)
+
+    sys.path_hooks.insert(0, path_hook)
+    sys.path_importer_cache.clear()
     sys.path[:] = [os.path.normpath(f"{collection}/../../.."), *sys.path, os.path.dirname(ansible)]
     # Imports leave no garbage, but scanning their objects, then and at exit, takes a quarter of a short module's time.
     gc.disable()

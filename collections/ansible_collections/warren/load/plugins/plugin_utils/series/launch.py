@@ -20,6 +20,7 @@ from pathlib import Path
 from ansible import constants
 
 from ...module_utils.generator.side_by_side import namespaces
+from ..ansible_glue import bytecode
 from ..ansible_glue.command_line import FROM_PARENT, TAG_OPTIONS, for_child, options_of
 from ..display.wording import display_path
 from ..paths import COLLECTION
@@ -136,6 +137,7 @@ class Supervisors[Key](contextlib.ExitStack):
                 **environment,
                 **for_child(),
                 "ANSIBLE_COLLECTIONS_PATH": os.pathsep.join(collections),
+                bytecode.CACHE_VARIABLE: bytecode.CACHE,
                 **(inheritance.environment() if "inheritance" in job else {}),
             },
             pass_fds=keep_open_fds,

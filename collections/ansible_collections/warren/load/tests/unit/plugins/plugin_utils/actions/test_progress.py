@@ -87,37 +87,63 @@ def shell(command):
     return {"rc": done.returncode, "stdout": done.stdout, "stderr": done.stderr}
 
 
-def test_polls_are_rarer_the_longer_a_phase_lasts_and_never_far_apart():
-    here = [progress.longest_pause(age, here=True) for age in range(0, 600, 5)]
-    assert here == sorted(here)
-    assert here[0] == polling.LOCAL_POLL
-    assert here[-1] == polling.POLL == progress.longest_pause(0, here=False)
+def poll_by_shell(work_dir, results_file, pid):
+    return parse_poll(shell(poll_command(shlex.quote, work_dir, results_file, pid))["stdout"])
 
 
-def test_a_poll_reads_both_files_and_renews_the_lease(tmp_path):
+@pytest.mark.parametrize("poll", [poll_by_shell, polling.poll_here])
+def test_a_poll_reads_both_files_and_renews_the_lease(tmp_path, poll):
     work = tmp_path / "a folder; with 'quotes'"
     work.mkdir()
     result_file = tmp_path / "j1.2"
-    command = poll_command(shlex.quote, str(work), str(result_file), None)
-    first = parse_poll(shell(command)["stdout"])
+    first = poll(str(work), str(result_file), None)
     assert (first.status, first.result, first.raw, first.alive) == ({}, None, "", None)
     assert (work / "lease").exists()
     os.utime(work / "lease", (1, 1))
     (work / "status.json").write_text('{"text": "31 of 50", "pid": 4711}\n')
     result_file.write_text('{"started": true, "finished": false, "ansible_job_id": "j1.2"}')
-    second = parse_poll(shell(command)["stdout"])
+    second = poll(str(work), str(result_file), None)
     assert second.status["text"] == "31 of 50"
     assert second.result is None
     assert (work / "lease").stat().st_mtime > 1
     result_file.write_text(json.dumps({"changed": True, "text": "--warren.load--\n--warren.load--"}))
-    assert parse_poll(shell(command)["stdout"]).result["changed"]
+    assert poll(str(work), str(result_file), None).result["changed"]
 
 
-def test_a_poll_tells_whether_the_process_is_there(tmp_path):
-    assert parse_poll(shell(poll_command(shlex.quote, str(tmp_path), "/x", os.getpid()))["stdout"]).alive is True
+@pytest.mark.parametrize("poll", [poll_by_shell, polling.poll_here])
+def test_a_poll_tells_whether_the_process_is_there(tmp_path, poll):
+    assert poll(str(tmp_path), "/x", os.getpid()).alive is True
     gone = subprocess.Popen(["true"])
     gone.wait()
-    assert parse_poll(shell(poll_command(shlex.quote, str(tmp_path), "/x", gone.pid))["stdout"]).alive is False
+    assert poll(str(tmp_path), "/x", gone.pid).alive is False
+
+
+@pytest.mark.parametrize("poll", [poll_by_shell, polling.poll_here])
+def test_a_poll_does_not_renew_a_lease_that_was_revoked(tmp_path, poll):
+    (tmp_path / "lease").symlink_to(tmp_path / "lease.taken/nowhere")
+    poll(str(tmp_path), "/x", None)
+    assert not (tmp_path / "lease").exists()
+
+
+def test_a_local_pause_ends_when_the_result_comes(tmp_path, monkeypatch):
+    (tmp_path / "job").write_text(STUB)
+    (tmp_path / "job.tmp").write_text("{}")
+    sleeps = []
+    monkeypatch.setattr("time.sleep", lambda seconds: sleeps.append((tmp_path / "job.tmp").rename(tmp_path / "job")))
+    polling.pause_here(60, str(tmp_path / "job"))
+    assert len(sleeps) == 1
+
+
+@pytest.mark.parametrize(
+    ("transport", "become", "work_dir", "commands"),
+    [("local", None, "/w", 0), ("local", "sudo", "/w", 1), ("local", None, "w", 1), ("ssh", None, "/w", 1)],
+)
+def test_only_our_own_module_is_polled_without_a_command(screen, monkeypatch, transport, become, work_dir, commands):
+    monkeypatch.setattr(progress, "poll_here", lambda *_job: parse_poll(seen(result='{"changed": true}')))
+    action = Action([seen(result='{"changed": true}')], args={"work_dir": work_dir})
+    action._connection.transport, action._connection.become = transport, become
+    assert action.run()["changed"]
+    assert sum(command.startswith("touch") for command in action.commands) == commands
 
 
 @pytest.mark.parametrize("text", ["", "Connection closed", "{}\n--warren.load--\n{}"])
@@ -133,7 +159,7 @@ class Action(ProgressAction):
 
     def __init__(self, polls, *, check=False, args=None):
         quote = type("Shell", (), {"quote": staticmethod(shlex.quote), "set_option": lambda *_option: None})()
-        self._connection = type("Connection", (), {"_shell": quote})()
+        self._connection = type("Connection", (), {"_shell": quote, "transport": "ssh"})()
         self._task = type(
             "Task",
             (),

@@ -22,7 +22,7 @@ import pytest
 from ansible.plugins.action import ActionBase
 from ansible.template import Templar, trust_as_template
 
-from ansible_collections.warren.load.plugins.plugin_utils.ansible_glue import ansible_compat, launcher
+from ansible_collections.warren.load.plugins.plugin_utils.ansible_glue import ansible_compat, bytecode, launcher
 
 COLLECTION = Path(__file__).resolve().parents[5]
 PLAY = """
@@ -78,7 +78,6 @@ def test_only_modules_that_run_elsewhere_are_packed(tmp_path):
     # Ansible packs a module once, so the first task that packs it is the one that lists its files.
     tasks = re.findall(r"TASK \[(.*?)\](.*?)(?=TASK \[|\Z)", done.stdout + done.stderr, re.DOTALL)
     assert [name for name, output in tasks if "Including module_utils file" in output] == ["delegated away", "not ours"]
-    assert {cache.parent.name for cache in installed.rglob("__pycache__")} <= {"action"}  # which Ansible itself writes
 
 
 def test_libraries_are_compiled_once_if_python_may_write_no_bytecode(tmp_path):
@@ -171,6 +170,32 @@ def test_a_module_is_packed_if_its_python_cannot_be_templated():
     assert action.run(task_vars=variables)
     action._templar = Templar(variables={})
     assert not action.run(task_vars=variables)
+
+
+def test_a_cache_of_another_user_is_not_used(tmp_path, monkeypatch):
+    monkeypatch.setattr(os, "geteuid", lambda: tmp_path.stat().st_uid + 1)
+    assert launcher.compiled("any.py", b"ran = True", str(tmp_path)).co_names == ("ran",)
+    assert not list(tmp_path.iterdir())
+
+
+@pytest.mark.slow
+def test_the_runs_of_a_series_compile_nothing_that_their_parent_has_compiled(tmp_path):
+    installed = tmp_path / "ansible_collections/warren/load/plugins"
+    shutil.copytree(COLLECTION / "plugins", installed, ignore=shutil.ignore_patterns("__pycache__"))
+    (tmp_path / "cache").mkdir()
+    code = (
+        "import sys, ansible.cli, ansible_collections.warren.load.plugins\n"
+        "sys.addaudithook(lambda event, arguments: event == 'compile' and print(arguments[1]))\n"
+        "import ansible_collections.warren.load.plugins.module_utils.text.units"
+    )
+    environment = os.environ | {"PYTHONPATH": str(tmp_path), bytecode.CACHE_VARIABLE: str(tmp_path / "cache")}
+    first, second = (
+        subprocess.check_output([sys.executable, "-B", "-c", code], env=environment, cwd=tmp_path, text=True)
+        for _run in range(2)
+    )
+    assert "units.py" in first
+    assert "units.py" not in second
+    assert not list(installed.rglob("__pycache__"))
 
 
 def test_a_library_that_has_bytecode_is_not_cached_again(tmp_path, monkeypatch):
