@@ -14,66 +14,11 @@
     ansible_become: false
     settings_generator: "{{ groups['generators'][0] }}"
   tasks:
-    - name: Use the sandbox if there is no inventory
-      ansible.builtin.set_fact:
-        warren_load_sandbox: true
-      when: groups['all'] | length == 0 and query('warren.load._setting', 'endpoint', 'provider', errors='ignore') == ['', '']
-
-    - name: Add the managers of the sandbox
-      ansible.builtin.add_host:
-        name: "manager-{{ item }}"
-        groups: [managers]
-        ansible_connection: local
-        ansible_become: false
-        ansible_python_interpreter: "{{ ansible_playbook_python }}"
-        warren_load_sandbox: true
-        _load_added: true
-      changed_when: false
-      loop: [1, 2, 3, 4, 5]
-      loop_control: {label: "manager-{{ item }}"}
-      when: groups['all'] | length == 0 and query('warren.load._setting', 'endpoint', 'provider', errors='ignore') == ['', '']
-
-    - name: Add the generator
-      ansible.builtin.add_host:
-        name: generator
-        groups: [generators]
-        ansible_connection: local
-        ansible_become: false
-        ansible_python_interpreter: "{{ ansible_playbook_python }}"
-        warren_load_sandbox: "{{ lookup('warren.load._setting', 'sandbox', errors='ignore') | default(false, true) }}"
-        _load_added: true
-      changed_when: false
-      when: groups['generators'] | default([]) | length == 0
-
-    # A group's ansible_become is meant for the cluster's hosts. The generator never needs root.
-    - name: Keep a local generator from becoming root
-      ansible.builtin.add_host:
-        name: "{{ settings_generator }}"
-        ansible_become: false
-      changed_when: false
-      when:
-        - hostvars[settings_generator].ansible_connection | default('') == 'local'
-        - hostvars[settings_generator].ansible_become | default(false) | bool
-        - settings_generator not in groups['managers'] | default([]) + groups['workers'] | default([])
-
-    - name: Add the namespace hosts of a sandbox with real workers
-      ansible.builtin.add_host:
-        name: "{{ item.name }}"
-        groups: "{{ item.groups }}"
-        ansible_connection: warren.load._netns
-        ansible_become: false
-        ansible_host: "{{ item.address }}"
-        ansible_netns_directory: "{{ item.directory }}"
-        ansible_netns_host: "{{ item.name }}"
-        ansible_netns_network: "{{ item.network }}"
-        ansible_pipelining: true
-        ansible_python_interpreter: "{{ ansible_playbook_python }}"
-        warren_load_sandbox: true
-        cluster_sandbox_range: "{{ item.range }}"
-        _load_added: true
-      changed_when: false
-      loop: "{{ lookup('warren.load._run', 'sandbox_hosts') }}"
-      loop_control: {label: "{{ item.name }}"}
+    - name: Complete the inventory
+      ansible.builtin.include_tasks: tasks/add_hosts.yml
+      when: >-
+        groups['generators'] | default([]) | length == 0 or hostvars[settings_generator].ansible_become | default(false) | bool
+        or lookup('warren.load._run', 'sandbox_hosts') | length > 0
 
     - name: Check the settings of the cluster
       ansible.builtin.import_role:
@@ -86,15 +31,17 @@
   gather_facts: false
   tags: [always]
   tasks:
+    - name: Skip this without --limit
+      ansible.builtin.meta: end_play
+      when: ansible_limit is not defined
+
     - name: Check that --limit includes generator and managers
       warren.load._fail:
         msg: >-
           --limit {{ ansible_limit }} leaves out {{ settings_left_out[:3] | join(', ') }}{{ ' and others' if settings_left_out | length > 3 else '' }}. The
           playbooks need all managers and the generator: remove --limit.
       run_once: true
-      when:
-        - ansible_limit is defined
-        - settings_left_out | length > 0
+      when: settings_left_out | length > 0
       vars:
         settings_cluster: "{{ lookup('warren.load.cluster') }}"
         settings_left_out: "{{ [settings_cluster.generator] | union(settings_cluster.manager_hosts) | difference(ansible_play_hosts_all) }}"

@@ -83,12 +83,13 @@
             worker_stop_only: "{{ {'run': 'yes'} if take_down_left | default(false) else {} }}"
             _worker_watch_for: "{{ '' if worker_cluster.worker_kind == 'hollow' else take_down_watch_for }}"
 
-        # Only a run knows from its settings what was started.
+        # Only a run knows from its settings what was started. Other playbooks go by the folders beside the worker's pid file.
         - name: Skip hosts with nothing else to stop
           ansible.builtin.meta: end_host
           when: >-
             take_down_run | default(false) and (worker_cluster.worker_kind == 'hollow' or not containerd_here and containerd_archive == '')
             or take_down_left | default(false) and worker_stop is not changed
+            or worker_stop.stopped and worker_stop['_found'] | default(none) == []
 
         - name: Stop the containers
           ansible.builtin.import_role:

@@ -160,10 +160,13 @@
   gather_facts: false
   tags: [cleanup]
   tasks:
+    - name: Skip hosts that are clean
+      ansible.builtin.meta: end_host
+      when: cleanup_trouble is not defined and cleanup_host_trouble is not defined
+
     - name: Check that the cluster is clean
       ansible.builtin.fail:
         msg: "{{ [cleanup_trouble | default(''), cleanup_host_trouble | default('')] | select | join('\n') }}"
-      when: cleanup_trouble is defined or cleanup_host_trouble is defined
 
 - name: Report what could not be stopped
   ansible.builtin.import_playbook: _take_down_report.yml

@@ -8,6 +8,7 @@ It refuses a controller that is too old. On a controller under sudo, it keeps ro
 
 from __future__ import annotations
 
+import gc
 import importlib
 import os
 import sys
@@ -36,3 +37,6 @@ if "ansible.cli" in sys.modules:
     if "SUDO_UID" in os.environ:
         importlib.import_module(f"{__name__}.plugin_utils.results.sudo_traces").prevent()
     importlib.import_module(f"{__name__}.plugin_utils.ansible_glue.bytecode").use()
+    # Loading a playbook leaves little garbage, and a task's process would copy each page that a collection visits.
+    gc.set_threshold(20_000)
+    os.register_at_fork(after_in_child=gc.freeze)

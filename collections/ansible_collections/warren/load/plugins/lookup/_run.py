@@ -20,12 +20,14 @@ from collections.abc import Callable
 
 from ansible.plugins.lookup import LookupBase
 
+from ..module_utils.judge.rows import load_rows
+from ..plugin_utils.ansible_glue.task_cache import TaskCache
 from ..plugin_utils.run import cluster_lookup, interruption
 from ..plugin_utils.run.begin import survey
 from ..plugin_utils.run.end import conclude
 from ..plugin_utils.run.load import faults, steps, watch
 from ..plugin_utils.run.nodes import firewalls, manager_namespaces, sandbox_hosts, stopped_nodes, worker_hosts
-from ..plugin_utils.run.run import Run, for_lookup
+from ..plugin_utils.run.run import Run
 from ..plugin_utils.run.task_variables import Variables
 from ..plugin_utils.settings.cluster import addresses
 
@@ -36,11 +38,19 @@ def _free_port_base(run: Run) -> int:
     return addresses.free_port_base(settings["port_base"], len(settings["managers"]))
 
 
+def _hosts_to_survey(run: Run) -> list[str]:
+    """Also load the objectives. A play's `hosts` is evaluated in Ansible's main process, from which all tasks fork."""
+    if run.state.checked:
+        load_rows(run.built_in_objectives)
+    return run.state.hosts_to_survey
+
+
+_runs = TaskCache[Run]()
 VALUES: dict[str, Callable[[Run], object]] = {
     # Lookups that return the hosts for the `load` role's plays and loops.
     "hosts_in_use": lambda run: run.variables.hosts_in_use(),
     "generators_to_prepare": lambda run: run.state.generators_to_prepare,
-    "hosts_to_survey": lambda run: run.state.hosts_to_survey,
+    "hosts_to_survey": _hosts_to_survey,
     "hosts_to_replace": survey.hosts_to_replace,
     "hosts_to_inspect": watch.hosts_to_inspect,
     "hosts_to_watch": watch.hosts_to_watch,
@@ -48,7 +58,7 @@ VALUES: dict[str, Callable[[Run], object]] = {
     "read_only_hosts": lambda run: run.read_only_hosts,
     "samplers": lambda run: run.settings["samplers"],
     "profilers": lambda run: run.settings["profilers"],
-    "runtimes": lambda run: {} if run.settings["endpoint"] else run.nodes.runtimes | run.nodes.abandoned,
+    "runtimes": watch.runtimes_to_clean,
     "profilers_to_signal": watch.profilers_to_signal,
     "companions": steps.companions,
     "helpers": steps.helper_hosts,
@@ -94,6 +104,6 @@ VALUES: dict[str, Callable[[Run], object]] = {
 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: t.Any = None, **kwargs: object) -> list[object]:
-        run = for_lookup(Variables(variables, self._templar, self._loader))
+        run = _runs.get(variables, lambda: Run(Variables(variables, self._templar, self._loader)))
         interruption.prepare_for(run.state)
         return [VALUES[term](run) for term in terms]

@@ -40,29 +40,26 @@ from ansible.plugins.lookup import LookupBase
 from ansible.template import Templar
 
 from ..plugin_utils.ansible_glue.ansible_compat import raw_host_vars
+from ..plugin_utils.ansible_glue.task_cache import TaskCache
 from ..plugin_utils.ansible_glue.variables import Variables, magic_variables
 from ..plugin_utils.results import sudo_owner
 from ..plugin_utils.run import cluster_lookup
 from ..plugin_utils.settings import sudo_state
 from ..plugin_utils.settings.model import Settings
 
-# Settings cached by host. The cache cannot go stale, because Ansible forks a new worker process for each task.
-_cache: dict[str, Settings] = {}
+_cache = TaskCache[Settings]()
 
 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[Settings]:
         """Return the settings of the current host."""
         variables = variables or {}
-        # The host name is not set when Ansible evaluates `hosts:`.
-        host = magic_variables(variables).get("inventory_hostname", "localhost")
-        # Do not cache in the main process, where facts change between tasks.
+        return [_cache.get(variables, lambda: self._derive(variables))]
+
+    def _derive(self, variables: Variables) -> Settings:
         if multiprocessing.parent_process() is None:
             self._hold_state_folder(variables)
-            return [cluster_lookup.derive(variables, self._templar, self._loader)]
-        if host not in _cache:
-            _cache[host] = cluster_lookup.derive(variables, self._templar, self._loader)
-        return [_cache[host]]
+        return cluster_lookup.derive(variables, self._templar, self._loader)
 
     def _hold_state_folder(self, variables: Variables) -> None:
         """Register the cleanup in the main process, which alone sees the playbook end but lacks inventory variables."""

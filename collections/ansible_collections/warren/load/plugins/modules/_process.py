@@ -164,6 +164,11 @@ options:
   _watch_for:
     description: With V(stopped), the id of a run that judges how this Warren node ends. It needs O(log_file).
     type: str
+  _look_for:
+    description: With V(stopped), paths of which those that exist are returned as C(_found).
+    type: list
+    elements: path
+    default: []
 """
 
 EXAMPLES = "\n# Internal.\n"
@@ -216,6 +221,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "_panic_retries": {"type": "int", "default": 0},
     "_provoke_panic": {"type": "bool", "default": False},
     "_watch_for": {"type": "str"},
+    "_look_for": {"type": "list", "elements": "path", "default": []},
 }
 
 
@@ -258,6 +264,7 @@ class _Params(t.TypedDict):
     _panic_retries: int
     _provoke_panic: bool
     _watch_for: str | None
+    _look_for: list[str]
 
 
 class _Result(t.TypedDict, total=False):
@@ -265,6 +272,7 @@ class _Result(t.TypedDict, total=False):
     started: bool
     stopped: bool
     killed: bool  # whether it took SIGKILL
+    _found: list[str]
     running: bool
     pid: int
     labels: dict[str, str]
@@ -356,6 +364,7 @@ def stop(params: _Params, check_mode: bool) -> _Result:
         "started": False,
         "stopped": False,
         "killed": False,
+        "_found": supervision.existing_paths(params["_look_for"]),
     }
     if check_mode:
         return {**result, "running": record is not None}

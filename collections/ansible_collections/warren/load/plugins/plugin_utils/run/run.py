@@ -8,7 +8,6 @@ from __future__ import annotations
 import contextlib
 import functools
 import math
-import multiprocessing
 import time
 import typing as t
 from collections.abc import Iterator
@@ -504,15 +503,3 @@ def is_for_run(start: Result) -> bool:
 def merge_objectives(rows: list[Result], changes: object) -> list[Result]:
     """Return the objectives in ``rows`` with ``changes`` applied. Raises ObjectiveError."""
     return t.cast(list[Result], merge(rows, changes))
-
-
-_runs_by_host: dict[str, Run] = {}
-
-
-def for_lookup(variables: Variables) -> Run:
-    """Return the Run for a lookup plugin.
-
-    In an Ansible worker process the Run is cached. That is safe, because each worker serves one task on one host.
-    """
-    run = Run(variables)
-    return run if multiprocessing.parent_process() is None else _runs_by_host.setdefault(variables.host, run)

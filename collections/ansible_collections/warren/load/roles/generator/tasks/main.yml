@@ -1,4 +1,8 @@
 ---
+- name: Skip a generator that has its libraries
+  ansible.builtin.meta: end_role
+  when: generator_python is defined
+
 - name: Install the libraries that send the load
   warren.load._python_libraries:
     requirements: "{{ generator_requirements }}"
@@ -7,9 +11,8 @@
     wheels: "{{ generator_cluster.wheels | default(omit, true) }}"
     python: "{{ generator_base_python | default(omit, true) }}"
   register: generator_found
-  when: generator_python is not defined
 
 - name: Remember the Python of the generator
   ansible.builtin.set_fact:
     generator_python: "{{ generator_found.python }}"
-  when: generator_python is not defined and generator_found.python is defined
+  when: generator_found.python is defined

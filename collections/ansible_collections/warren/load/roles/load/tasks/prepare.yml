@@ -4,6 +4,10 @@
     - name: Check the cluster and plan the run
       warren.load._run: {stage: prepare}
 
+    - name: Skip the rest without profilers
+      ansible.builtin.meta: end_role
+      when: lookup('warren.load._run', 'profilers_to_signal') | length == 0
+
     - name: Tell the profilers that the load begins
       warren.load.profile:
         state: load

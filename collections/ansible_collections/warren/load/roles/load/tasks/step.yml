@@ -18,7 +18,3 @@
       become: "{{ load_step_error.become }}"
       ignore_unreachable: true
       failed_when: false
-
-- name: Wait for the steps beside this one
-  warren.load._run: {stage: join_step}
-  when: load_step.beside != '' or load_step.companions | length > 0

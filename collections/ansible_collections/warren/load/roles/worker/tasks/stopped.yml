@@ -6,6 +6,7 @@
     pid_file: "{{ worker_cluster.worker_dir }}/pid.json"
     log_file: "{{ worker_log_file }}"
     _watch_for: "{{ _worker_watch_for | default('') }}"
+    _look_for: ["{{ worker_cluster.node_dir }}/containerd", "{{ worker_cluster.node_dir }}-worker/containerd"]
     only_labels: "{{ worker_stop_only }}"
     unused: ["{{ worker_data_dir }}", "{{ worker_home }}"]
     # Do not wipe the node's whole directory: it also holds the files of containerd, which is still running.

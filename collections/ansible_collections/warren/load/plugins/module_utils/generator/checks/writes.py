@@ -112,6 +112,8 @@ class WrittenService:
 
     def contradiction(self, record: object | None, sent: float, answered: float) -> Contradiction | None:
         """Return why a call in that period cannot have seen the record, or None. A record of None is "not found"."""
+        if record is not None and any(start <= answered < end for start, end in self._periods(record)):
+            return None
         applicable = (wrong for wrong in self.contradictions(record) if wrong.after <= sent and answered < wrong.before)
         wrong = next(applicable, None)
         if wrong is None or record is None:
@@ -142,8 +144,11 @@ class WrittenService:
 
     def _periods(self, record: object) -> list[Period]:
         """Return when the service may have had the record."""
+        changed = {name for write in self.writes[1:] for name in write.fields}
+        if any(differences(record, {name: value for name, value in self.create.fields.items() if name not in changed})):
+            return []
         periods = [(-math.inf, self.deleted)]
-        for field in {name for write in self.writes for name in write.fields}:
+        for field in changed:
             overlaps = itertools.product(periods, self._value_periods(record, field))
             periods = [(max(left[0], right[0]), min(left[1], right[1])) for left, right in overlaps]
             periods = [(start, end) for start, end in periods if start < end]

@@ -265,19 +265,22 @@ def _check_permissions(path: str, status: os.stat_result, last: bool) -> bool:
     A shared parent folder with the sticky bit, such as /tmp, is accepted: other users can add entries to it, but cannot
     replace ours.
     """
-    danger = f"who could use it to run code as {user_name(os.geteuid())}"
+
+    def danger() -> str:
+        return f"who could use it to run code as {user_name(os.geteuid())}"
+
     remedy = "set warren_load_state_dir to a folder of your own"
     if status.st_uid not in ({os.geteuid()} if last else _trusted_uids()):
         raise StateFolderError(
-            f"{path} belongs to {user_name(status.st_uid)}, {danger}: {'remove it, or ' if last else ''}{remedy}."
+            f"{path} belongs to {user_name(status.st_uid)}, {danger()}: {'remove it, or ' if last else ''}{remedy}."
         )
     others_write = status.st_mode & OTHERS_WRITE
     if others_write == stat.S_IWGRP and _is_private_group(status.st_gid, status.st_uid):
         others_write = 0
     if others_write and (last or not status.st_mode & stat.S_ISVTX):
         raise StateFolderError(
-            f"{path}, which belongs to {user_name(status.st_uid)}, can be written to by other users, {danger}: remove "
-            f"that permission (`chmod go-w {shlex.quote(str(path))}`), or {remedy}."
+            f"{path}, which belongs to {user_name(status.st_uid)}, can be written to by other users, {danger()}: "
+            f"remove that permission (`chmod go-w {shlex.quote(str(path))}`), or {remedy}."
         )
     return not others_write
 

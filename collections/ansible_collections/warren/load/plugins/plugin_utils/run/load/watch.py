@@ -22,6 +22,7 @@ from ....module_utils.records.shapes import Damaged, load
 from ...phases import phase_of
 from ...settings.model import MonitoredProcess, ProfilerConfig, SamplerConfig
 from ..end.cleanup import retired_containers
+from ..node_map import Runtime
 from ..run import PULL_PATIENCE, Run
 from ..stage_host import ModuleCall, StageHost, require_success
 from ..state import CollectionResults, MonitoringResults, Result
@@ -52,6 +53,20 @@ def find_nodes(run: Run, host: StageHost) -> None:
     is_own_manager = run.settings["ours"] and not run.settings["sandbox"] and run.host in run.settings["manager_hosts"]
     if (run.looks_for_nodes or is_own_manager) and run.host in run.hosts_to_inspect:
         run.state.inspected[run.host] = host_info(run, host, everything=run.looks_for_nodes)
+
+
+def runtimes_to_clean(run: Run) -> dict[str, Runtime]:
+    """Return the hosts on which cleanup.yml looks for containers.
+
+    Without warren_load_binary the settings do not say which workers are hollow, but their pid files do.
+    """
+
+    def is_hollow(name: str) -> bool:
+        processes = run.state.inspected.get(name, {}).get("processes", ())
+        return {process.get("labels", {}).get("role") for process in processes} == {"hollow-worker"}
+
+    runtimes = {} if run.settings["endpoint"] else run.nodes.runtimes | run.nodes.abandoned
+    return {name: runtime for name, runtime in runtimes.items() if not is_hollow(name)}
 
 
 def stop_watching(run: Run, host: StageHost) -> Result:

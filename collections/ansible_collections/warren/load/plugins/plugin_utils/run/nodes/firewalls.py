@@ -84,7 +84,7 @@ def refusal(run: Run) -> str:
 
 def candidates(run: Run) -> list[str]:
     """Return the hosts whose manager may need a firewall before it starts."""
-    return [] if run.check_mode or run.settings["endpoint"] else run.settings["_exposed"]
+    return [] if run.check_mode or run.state.is_embedded or run.settings["endpoint"] else run.settings["_exposed"]
 
 
 def record_knocks(run: Run, host: StageHost) -> None:

@@ -1,7 +1,10 @@
 ---
 # Runs on the workers' hosts. Keeps the containers of active runs and of other people's services.
+- name: Skip a host without containers
+  ansible.builtin.meta: end_role
+  when: inventory_hostname not in lookup('warren.load._run', 'runtimes')
+
 - name: Clean the host
-  when: inventory_hostname in lookup('warren.load._run', 'runtimes')
   vars:
     load_run: "{{ hostvars[load_cluster.generator] }}"
     load_asked: "{{ load_run.load_found | default({}) }}"
@@ -25,10 +28,13 @@
         patience: "{{ lookup('warren.load._run', 'stop_time') if (load_run.load_cleanup | default({})).measurements is defined else 0 }}"
       register: load_swept
 
+    - name: Skip the report if there were none
+      ansible.builtin.meta: end_role
+      when: load_swept.silent == '' and load_swept.running + load_swept.stopped == 0
+
     - name: Report the containers of earlier runs
       ansible.builtin.debug:
         msg: >-
           {{ 'containerd does not answer, so its containers are unknown: ' ~ load_swept.silent if load_swept.silent else
              'Earlier runs left %d running and %d stopped containers; %d remain.'
              | format(load_swept.running, load_swept.stopped, load_swept.left) }}
-      when: load_swept.silent != '' or load_swept.running + load_swept.stopped > 0

@@ -1,7 +1,12 @@
 ---
 # Handles containers that have no record in Warren. Runs on the workers' hosts, after remove_containers.yml and find_owners.yml.
+- name: Skip a host without containers
+  ansible.builtin.meta: end_role
+  when: >-
+    load_swept is not defined or inventory_hostname not in lookup('warren.load._run', 'runtimes')
+    or not (load_swept.orphans | default({}) or load_swept.silent or load_swept.left or load_cluster.remove_orphans)
+
 - name: Finish cleaning the host
-  when: inventory_hostname in lookup('warren.load._run', 'runtimes')
   vars:
     load_answer: "{{ hostvars[load_cluster.generator].load_owners | default({}) }}"
     # Trust Warren's container records only if the cluster has a leader, because they may otherwise be out of date.

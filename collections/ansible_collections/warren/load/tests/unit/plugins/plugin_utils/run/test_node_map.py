@@ -9,6 +9,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.images import fingerprint
 from ansible_collections.warren.load.plugins.plugin_utils.run.begin import builds, guards, memory_fit
+from ansible_collections.warren.load.plugins.plugin_utils.run.load import watch
 from ansible_collections.warren.load.tests.support.runs import Tasks
 
 BOSS, HAND = "boss.example", "192.0.2.2"
@@ -58,6 +59,12 @@ def test_a_hybrid_manager_is_watched_and_cleaned_through_its_own_containerd(insp
     assert (sampler["_sockets"], [target["kind"] for target in sampler["processes"]]) == ({BOSS: SOCKET}, ["manager"])
     assert tasks.host.called("preflight")[0]["worker_names"] == ["alpha", "beta"]
     assert [(call["ids"], call["_sockets"]) for call in tasks.host.called("_containers")] == [(["c"], [SOCKET])]
+
+
+@pytest.mark.parametrize(("role", "cleaned"), [("hollow-worker", []), ("worker", [HAND])])
+def test_a_cleanup_expects_no_containerd_beside_a_hollow_worker(inspected, role, cleaned):
+    run = inspected(report(HAND, process(HAND, "worker", "beta", labels={"role": role}), usable=False)).run()
+    assert list(watch.runtimes_to_clean(run)) == cleaned
 
 
 @pytest.mark.parametrize("host", [BOSS, "localhost"])
