@@ -11,6 +11,7 @@ machine's noise hits both alike. Needs git's history.
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import shutil
@@ -26,7 +27,7 @@ from ansible_collections.warren.load.tests.benchmark.goals import NOT_AT_HAND, h
 from ansible_collections.warren.load.tests.benchmark.playbooks import ROOT, SIDE_VARIABLE, machine
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Iterator, Mapping, Sequence
 
 RELEASE = "55f977f3"  # the limits of the benchmarks are ratios to this commit
 PARTS = ("ansible.cfg", "collections", "inventories", "playbooks", "plugins")
@@ -58,19 +59,31 @@ def compare(
     if is_side():
         Path(os.environ[OUTPUT_VARIABLE]).write_text(json.dumps(measure()), encoding="utf-8")
         return 0
-    archive = subprocess.run(["git", "archive", release, *PARTS], cwd=ROOT, capture_output=True, check=False)
-    if archive.returncode:
-        print(f"skipped: needs commit {release} in git's history")
-        return NOT_AT_HAND
     print(machine(), flush=True)
     with (
-        tempfile.TemporaryDirectory(prefix="wl-bench-") as folder,
+        both_sides(release) as sides,
         ThreadPoolExecutor(2 if together else 1, initializer=_pin_to_one_core if one_core else None) as pool,
     ):
-        sides = _copy_sides(Path(folder), archive.stdout)
         pairs = [tuple(pool.map(_measure_side, sides, range(2))) for _round in range(rounds)]
     before, after = map(_means, zip(*pairs, strict=True))
     return int(not judge(before, after, limits, release))
+
+
+@contextlib.contextmanager
+def both_sides(release: str) -> Iterator[tuple[Path, Path]]:
+    """Yield a copy of the release, and one of the checkout. Exit if git does not have the release."""
+    archive = subprocess.run(["git", "archive", release, *PARTS], cwd=ROOT, capture_output=True, check=False)
+    if archive.returncode:
+        print(f"skipped: needs commit {release} in git's history")
+        sys.exit(NOT_AT_HAND)
+    with tempfile.TemporaryDirectory(prefix="wl-bench-") as folder:
+        yield _copy_sides(Path(folder), archive.stdout)
+
+
+def plain_environment() -> dict[str, str]:
+    """Unbuffered, Python reads a pipelined module byte by byte. Without bytecode, each start compiles Ansible again."""
+    unset = ("PYTHONUNBUFFERED", "PYTHONDONTWRITEBYTECODE", "ANSIBLE_CONFIG", "PYTHONPATH")
+    return {name: value for name, value in os.environ.items() if name not in unset}
 
 
 def judge(before: Figures, after: Figures, limits: Mapping[str, float], release: str) -> bool:
@@ -105,9 +118,7 @@ def _copy_sides(folder: Path, archive: bytes) -> tuple[Path, Path]:
 
 def _measure_side(tree: Path, side: int) -> Figures:
     output = tree / "figures.json"
-    # Unbuffered, Python reads a pipelined module byte by byte. Without bytecode, every start compiles Ansible again.
-    unset = ("PYTHONUNBUFFERED", "PYTHONDONTWRITEBYTECODE", "ANSIBLE_CONFIG")
-    environment = {name: value for name, value in os.environ.items() if name not in unset}
+    environment = plain_environment()
     environment |= {"PYTHONPATH": str(tree / "collections"), OUTPUT_VARIABLE: str(output), SIDE_VARIABLE: str(side)}
     command = [sys.executable, "-m", sys.modules["__main__"].__spec__.name, *sys.argv[1:]]
     if subprocess.run(command, cwd=tree, env=environment, check=False).returncode:
