@@ -23,7 +23,7 @@ INTERVAL = 0.5
 
 
 class CpuMeter:
-    """Counts the processes that are started after it. Warren's are sampled, so their last half second counts as ours."""
+    """Counts the processes that start after it. Warren's are sampled, so their last half second counts as ours."""
 
     def __init__(self) -> None:
         os.environ[MARKER] = str(os.getpid())
