@@ -1,4 +1,4 @@
-"""Writes the tables of docs/settings.md and docs/objectives.md from the files that define settings and objectives.
+"""Writes the tables of the manual from the files that define settings, limits and objectives.
 
     .venv/bin/python scripts/doc_tables.py
 
@@ -9,6 +9,7 @@ The script also writes docs/measurement-paths.txt, from the records of the measu
 from __future__ import annotations
 
 import functools
+import math
 import re
 import sys
 import typing as t
@@ -24,11 +25,15 @@ from setting_files import description, values_sentence
 from ansible_collections.warren.load.plugins.module_utils.judge.cause_table import CAUSES
 from ansible_collections.warren.load.plugins.module_utils.judge.limits import limit_text
 from ansible_collections.warren.load.plugins.module_utils.judge.measurement_paths import Group, nameable
+from ansible_collections.warren.load.plugins.module_utils.records import limits as most
 from ansible_collections.warren.load.plugins.module_utils.records.shapes import Each, Items, Leaf, Shape
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import (
-    NUMBER_LIMIT,
+    MAX_CHARACTERS,
+    MAX_ENTRIES,
+    NUMERIC,
     PREFIX,
     SETTINGS,
+    UNITS,
     Setting,
 )
 
@@ -59,7 +64,7 @@ def default(setting: Setting) -> str:
 def meaning(setting: Setting) -> str:
     """A setting's description, without the sentences about its type that a reader can do without."""
     values = values_sentence(setting)
-    has_usual_range = setting.minimum in (0, 1) and setting.maximum == NUMBER_LIMIT
+    has_usual_range = setting.minimum in (0, 1)  # security.md has the maximum
     if setting.type == "duration" and has_usual_range:
         values = f"Duration in {setting.unit}."
     is_obvious = {
@@ -79,6 +84,33 @@ def settings() -> str:
         sections.setdefault(setting.section, []).append([f"`{PREFIX}{name}`", default(setting), meaning(setting)])
     head = ["variable", "default", "meaning"]
     return "\n\n".join(f"## {title}\n\n{table(head, rows)}" for title, rows in sections.items())
+
+
+def size_limits() -> str:
+    """A row for each limit, with the settings and the totals that have it."""
+    numeric = [(name, setting) for name, setting in SETTINGS.items() if setting.type in NUMERIC]
+    subjects: dict[str, list[str]] = {}
+    for name, setting in sorted(numeric, key=lambda pair: pair[1].maximum * UNITS.get(pair[1].unit, 0)):
+        subjects.setdefault(setting.limit, []).append(f"`{name}`")
+    for amount, subject in (
+        (most.MAX_WORKER_PROCESSES, "the sandbox's `workers`, if they are real or a fault's target"),
+        (MAX_ENTRIES, "the entries of a list"),
+        (MAX_CHARACTERS, "the characters of a text"),
+        (most.MAX_SERVICES, "the services of all steps"),
+        (most.MAX_CONTAINERS, "the containers of a load or of `capacity_max`, with the records that Warren keeps"),
+        (most.MAX_REPLACED, "the services that churn replaces"),
+        (most.MAX_CALLS, "the timed calls of all steps, a warm-up's calls, a fault's outage polls"),
+        (f"{most.MAX_RUN_DAYS} days", "the deadlines of all steps together"),
+    ):
+        subjects.setdefault(str(amount), []).append(subject)
+    order = sorted(subjects, key=lambda text: int(text) if text.isdigit() else math.inf)
+    rows = [[", ".join(subjects[text]), _grouped(text)] for text in order]
+    return table(["setting or total", "limit"], rows)
+
+
+def _grouped(text: str) -> str:
+    """Write the numbers of five digits or more as the manual does: 10 000."""
+    return re.sub(r"\d{5,}", lambda digits: f"{int(digits[0]):,}".replace(",", " "), text)
 
 
 def limit(row: dict[str, t.Any], level: str) -> str:
@@ -202,6 +234,7 @@ def path_list() -> str:
 
 TABLES: dict[Path, dict[str, t.Callable[[], str]]] = {
     COLLECTION / "docs/settings.md": {"settings": settings},
+    COLLECTION / "docs/security.md": {"limits": size_limits},
     COLLECTION / "docs/qualify.md": {"excuses": excuses},
     COLLECTION / "docs/objectives.md": {
         "objectives": objectives,

@@ -1,4 +1,4 @@
-"""Writes the files that follow from roles/cluster/files/settings.yml: the argument spec, types and defaults.
+"""Writes the files that follow from roles/cluster/files/settings.yml: the argument spec, types, defaults and limits.
 
 `make format` runs this. test_setting_files.py fails while a file is out of date.
 """
@@ -18,7 +18,7 @@ sys.path.insert(0, str(ROOT / "collections"))
 
 from ansible_collections.warren.load.plugins.plugin_utils.settings import model
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import (
-    NUMBER_LIMIT,
+    NUMERIC,
     PREFIX,
     SETTINGS,
     Setting,
@@ -48,7 +48,7 @@ NAME_TYPES = {
 
 def values_sentence(setting: Setting) -> str:
     """Return the sentence that says which values a setting takes, or "" if it takes any text."""
-    upper = "or more" if setting.maximum == NUMBER_LIMIT else f"to {setting.maximum}"
+    upper = f"to {setting.maximum}"
     choices = ", ".join(f"V({choice})" for choice in setting.choices)
     return {
         "text": f"One of {choices}." if choices else "",
@@ -114,6 +114,13 @@ def defaults() -> str:
     return f"{LICENCE}{docstring}\n\n{lines}"
 
 
+def maximums() -> str:
+    """Return the limits of the numeric settings, which the modules' options share."""
+    lines = "".join(f'    "{name}": {each.maximum},\n' for name, each in SETTINGS.items() if each.type in NUMERIC)
+    docstring = '"""The limit of each numeric setting, in its unit. `make format` writes this file."""'
+    return f"{LICENCE}{docstring}\n\nMAXIMUM = {{\n{lines}}}\n"
+
+
 def plugins() -> dict[Path, str]:
     """Return the plugins whose options share a setting's default, with that default in their documentation."""
     sources: dict[Path, str] = {}
@@ -137,6 +144,7 @@ def contents() -> dict[Path, str]:
         ARGUMENT_SPECS: argument_specs(),
         COLLECTION / "plugins/plugin_utils/settings/declared.py": declared(),
         COLLECTION / "plugins/module_utils/records/defaults.py": defaults(),
+        COLLECTION / "plugins/module_utils/records/maximums.py": maximums(),
     }
 
 

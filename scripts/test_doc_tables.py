@@ -67,7 +67,9 @@ def test_a_range_is_left_out_only_if_it_is_obvious() -> None:
         doc_tables.meaning(Setting("", "The wait.", "duration", unit="hours", minimum=1))
         == "The wait. Duration in hours."
     )
-    assert doc_tables.meaning(Setting("", "The rate.", "number", minimum=10)) == "The rate. Number, 10 or more."
+    assert (
+        doc_tables.meaning(Setting("", "The rate.", "number", minimum=10, maximum=50)) == "The rate. Number, 10 to 50."
+    )
 
 
 def test_limits_are_written_with_their_direction_and_scales() -> None:

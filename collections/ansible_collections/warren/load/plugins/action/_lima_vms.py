@@ -16,7 +16,7 @@ from ..plugin_utils.actions.argument_specs import documented_spec
 from ..plugin_utils.actions.controlling import ControllerAction
 from ..plugin_utils.hosts import lima_checks, lima_hosts, lima_records, lima_sizes, suitability
 from ..plugin_utils.hosts.lima_checks import swap_warnings
-from ..plugin_utils.hosts.limactl import Limactl, LimactlError, find_limactl, home_of
+from ..plugin_utils.hosts.limactl import Limactl, LimactlError, find_limactl, home_of, valid_timeout
 from ..plugin_utils.hosts.provider import IntendedUse
 from ..plugin_utils.settings.cluster.folders import controller_state_dir
 from ..plugin_utils.settings.public_variables import public_variables
@@ -53,7 +53,7 @@ class ActionModule(ControllerAction):
             notes=lima_hosts.CreationMarkers(state, home),
             mark=options["mark"],
             say=_print_step,
-            start_timeout=options["start_timeout"],
+            start_timeout=valid_timeout("lima_hosts_start_timeout", options["start_timeout"]),
             clone_from=options["clone_from"],
             golden=options["golden"],
             check=bool(self._task.check_mode),

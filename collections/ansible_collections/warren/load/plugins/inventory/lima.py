@@ -166,7 +166,7 @@ from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructa
 
 from ..plugin_utils.ansible_glue.ansible_compat import DataLoader, InventoryData
 from ..plugin_utils.hosts import lima_records as records
-from ..plugin_utils.hosts.limactl import Limactl, LimactlError, find_limactl, home_of, machine_id
+from ..plugin_utils.hosts.limactl import Limactl, LimactlError, find_limactl, home_of, machine_id, valid_timeout
 
 
 class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
@@ -203,10 +203,11 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
     def _list_instances(self) -> list[records.Instance]:
         program = find_limactl(str(self.get_option("limactl")))
         homes = [str(home) for home in self.get_option("lima_homes")] or [""]
+        timeout = valid_timeout("The option `timeout`", float(self.get_option("timeout")))
         all_instances: list[records.Instance] = []
         failures: list[LimactlError] = []
         for home in homes:
-            limactl = Limactl(program, home_of(home, os.environ), float(self.get_option("timeout")))
+            limactl = Limactl(program, home_of(home, os.environ), timeout)
             try:
                 instances, warnings = limactl.instances()
             except LimactlError as error:

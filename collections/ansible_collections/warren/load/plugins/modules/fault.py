@@ -229,7 +229,7 @@ from ..module_utils.node.faults import fault_kinds, watchdog
 from ..module_utils.node.faults.kind import FaultError, FaultRequest
 from ..module_utils.node.processes import identity
 from ..module_utils.node.state import state_folder
-from ..module_utils.records import defaults
+from ..module_utils.records import defaults, limits
 
 ARGUMENTS: dict[str, dict[str, object]] = {
     "state": {"type": "str", "choices": ["armed", "renewed", "undone", "queried"], "default": "armed"},
@@ -345,6 +345,8 @@ def main() -> None:
         required_if=[("state", "armed", ["kind", "run_id"]), ("state", "renewed", ["run_id"])],
         supports_check_mode=True,
     )
+    if refusal := limits.option_error(module.params):
+        module.fail_json(msg=refusal)
     try:
         result = run(module.params, module.check_mode)
     except (FaultError, state_folder.StateFolderError) as error:

@@ -174,6 +174,7 @@ from ..module_utils.node.inspection import host
 from ..module_utils.node.processes import identity, warren_nodes
 from ..module_utils.node.processes.targets import Target, find_all
 from ..module_utils.node.system import addresses
+from ..module_utils.records import limits
 from ..module_utils.records.host_report import Membership, ProcessFacts, ProgramFacts
 from ..module_utils.text import untrusted
 
@@ -253,6 +254,8 @@ def _fingerprint(address: addresses.Address) -> str:
 def main() -> None:
     began = time.time()
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
+    if refusal := limits.option_error(module.params):
+        module.fail_json(msg=refusal)
     params = module.params
     processes, absent, unidentified = [], {}, []
     try:

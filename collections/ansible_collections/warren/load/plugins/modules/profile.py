@@ -136,12 +136,15 @@ ended:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.node.profiler import profile_call
+from ..module_utils.records import limits
 
 
 def main() -> None:
     module = AnsibleModule(
         argument_spec=profile_call.ARGUMENTS, required_if=profile_call.REQUIRED_IF, supports_check_mode=True
     )
+    if refusal := limits.option_error(module.params):
+        module.fail_json(msg=refusal)
     result = profile_call.run(module.params, module.check_mode)
     if result.pop("failed", False):
         module.fail_json(**result)

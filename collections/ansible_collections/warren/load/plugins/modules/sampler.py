@@ -344,12 +344,15 @@ fetched:
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.node.sampler import sampler_call
+from ..module_utils.records import limits
 
 
 def main() -> None:
     module = AnsibleModule(
         argument_spec=sampler_call.ARGUMENTS, required_if=sampler_call.REQUIRED_IF, supports_check_mode=True
     )
+    if refusal := limits.option_error(module.params):
+        module.fail_json(msg=refusal)
     result = sampler_call.run(module.params, module.check_mode)
     if result.pop("failed", False):
         module.fail_json(**result)

@@ -14,6 +14,7 @@ from .model import Tree, as_dict
 from .per_step import applicable_objectives
 from .rows import REQUIRED, ObjectiveError, ValidObjective, load_rows
 
+MAX_CHANGES = 2000
 _MERGED_KEYS = ("limits", "not_judged_with")  # these dicts are merged; other values are replaced whole
 _KEYS_WITH_UNIT = ("limits", "scales", "timers")
 
@@ -45,6 +46,8 @@ def merge(rows: t.Sequence[object], changes: object) -> list[object]:
         return list(rows)
     if not isinstance(changes, list):
         raise ObjectiveError("The changes to the objectives are not a list: write one '- id: ...' entry for each.")
+    if len(changes) > MAX_CHANGES:
+        raise _error(changes[MAX_CHANGES], f"There are more than {MAX_CHANGES} objectives: keep at most that many.")
     merged = {row["id"] if isinstance(row, dict) and "id" in row else number: row for number, row in enumerate(rows)}
     built_in = [name for name in merged if isinstance(name, str)]
     origin_notes: dict[str, str] = {}

@@ -26,7 +26,7 @@ import typing as t
 from ..records.shapes import Each, Items, Leaf, Shape
 from ..text import untrusted
 from ..text.units import UNITS, dimension
-from . import causes, row_defaults
+from . import causes, expression_size, row_defaults
 from .measurement_paths import Group, UnknownPath, nameable, shape_at, with_steps
 from .model import ObjectiveKind
 
@@ -338,7 +338,9 @@ def _parse_timers(name: str, value: object) -> float:
 
 def _path_shape(name: str, key: str, path: str, schema: Group) -> Shape:
     try:
-        return shape_at(compile_path(path).parsed, schema)
+        return shape_at(expression_size.parse(path, compile_path), schema)
+    except expression_size.TooComplex:
+        raise ObjectiveError(f"{name}: '{key}' is past the limits of {expression_size.LIMITS}: simplify it.") from None
     except ValueError as error:
         raise ObjectiveError(f"{name}: '{key}' is not a JMESPath expression: {error}.") from error
     except UnknownPath as error:

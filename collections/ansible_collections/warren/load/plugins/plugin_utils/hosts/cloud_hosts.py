@@ -23,6 +23,7 @@ from ansible.module_utils.compat.version import LooseVersion
 
 from ..ansible_glue import shell
 from ..display.columns import clean
+from ..settings.values import truncated_text
 from . import host_facts, suitability
 from .aws import Aws
 from .hetzner import Hetzner
@@ -34,6 +35,7 @@ if t.TYPE_CHECKING:
 NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?")
 NETWORK = "10.77.0.0/16"
 MAX_KEY_BYTES = 16384  # maximum bytes to read from an SSH key file; real key files are smaller
+MAX_PRICE = 10_000
 CLOUDS: dict[str, Provider] = {"aws": Aws(), "hetzner": Hetzner()}
 
 
@@ -201,10 +203,13 @@ def _given_types(public: Public) -> dict[str, str]:
 def _prices(public: Public) -> dict[str, float]:
     setting = public.given("machine_prices") or {}
     if isinstance(setting, t.Mapping):
-        with contextlib.suppress(TypeError, ValueError):
-            return {str(machine_type): float(price) for machine_type, price in setting.items()}
+        with contextlib.suppress(TypeError, ValueError, OverflowError):
+            prices = {str(machine_type): float(price) for machine_type, price in setting.items()}
+            if all(0 <= price <= MAX_PRICE for price in prices.values()):
+                return prices
     public.errors.append(
-        f"warren_load_machine_prices is {setting!r}: give the hourly price of each type, such as {{c6i.large: 0.1}}."
+        f"warren_load_machine_prices is {truncated_text(setting)}: give the hourly price of each type, at most "
+        f"{MAX_PRICE}, such as {{c6i.large: 0.1}}."
     )
     return {}
 

@@ -17,6 +17,8 @@ from ...module_utils.node.inspection import host
 from . import lima_records as records
 from .limactl import LimactlError
 
+MAX_CPUS, MAX_TIB = 1000, 100
+
 
 @dataclasses.dataclass(frozen=True)
 class WantedVm:
@@ -30,9 +32,9 @@ class WantedVm:
     def sizes(self) -> tuple[int, int, int]:
         """The VM's CPU count, memory in bytes and disk size in bytes."""
         cpus = str(self.definition["cpus"])
-        if not cpus.isdecimal() or cpus == "0":
-            raise LimactlError(f"lima_hosts_cpus is {cpus!r}: it must be a whole number, 1 or more.")
-        return int(cpus), size(self.definition["memory"]), size(self.definition["disk"])
+        if not (cpus.isdecimal() and 1 <= float(cpus) <= MAX_CPUS):
+            raise LimactlError(f"lima_hosts_cpus is {cpus[:40]!r}: it must be a whole number, 1 to {MAX_CPUS}.")
+        return int(float(cpus)), size(self.definition["memory"]), size(self.definition["disk"])
 
 
 class VmCapabilities(t.NamedTuple):
@@ -69,7 +71,10 @@ def size(text: object) -> int:
             "512MiB."
         )
     number, unit = match.groups()
-    return int(float(number) * 1024 ** ("KMGT".index(unit) + 1))
+    byte_count = float(number) * 1024 ** ("KMGT".index(unit) + 1)
+    if byte_count > MAX_TIB << 40:
+        raise LimactlError(f"lima_hosts_memory or lima_hosts_disk is too large: give at most {MAX_TIB}TiB.")
+    return int(byte_count)
 
 
 def gib(count: int) -> str:

@@ -12,10 +12,11 @@ from __future__ import annotations
 import fnmatch
 import hashlib
 import ipaddress
-import json
 import os
 import re
 import typing as t
+
+from ...module_utils.text import untrusted
 
 ROLES = {"manager": "managers", "worker": "workers", "generator": "generators"}
 """Maps each Warren role to the inventory group of its hosts."""
@@ -74,8 +75,8 @@ def read_lines(text: str) -> tuple[list[dict[str, object]], list[str]]:
         if not line:
             continue
         try:
-            parsed = json.loads(line)
-        except ValueError, RecursionError:
+            parsed = untrusted.clean(untrusted.load_json(line), str)  # which limits the nesting
+        except ValueError:
             unreadable.append(line)
             continue
         parts = parsed if isinstance(parsed, list) else [parsed]

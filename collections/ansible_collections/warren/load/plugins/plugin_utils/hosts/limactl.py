@@ -25,10 +25,12 @@ import time
 import typing as t
 
 from ...module_utils.node.sampler import log_lines
+from ...module_utils.text import untrusted
 from . import lima_records as records
 
 OLDEST = (1, 0)
 TIMEOUT = 30.0  # default timeout in seconds; it allows for hung host agents, which each delay `limactl list` by 3 s
+MAX_TIMEOUT = 86400
 PROGRESS_INTERVAL = 30.0  # seconds between "still running" progress lines
 _LEASES_TIMEOUT = 2.0
 _KILL_TIMEOUT = 5.0  # seconds to wait for the output of a killed limactl
@@ -164,6 +166,9 @@ class Limactl:
     def instances(self) -> tuple[list[records.Instance], list[str]]:
         """Return the instances, and a warning for each unreadable one. A bad instance never hides the others."""
         result = self.run("list", "--format", "json")
+        if len(result.stdout) > untrusted.MAX_REPLY_BYTES:
+            limit = untrusted.megabytes(untrusted.MAX_REPLY_BYTES)
+            raise LimactlError(f"`limactl list` printed more than {limit}: keep fewer VMs in {self.home}.")
         objects, unreadable = records.read_lines(result.stdout)
         warnings = [f"limactl printed a line that cannot be read: {log_lines.format_line(line)}" for line in unreadable]
         if result.code != 0:
@@ -218,7 +223,7 @@ class Limactl:
             connection.sock = unix_socket
             try:
                 connection.request("GET", "/services/dhcp/leases")
-                answer = json.loads(connection.getresponse().read())
+                answer = untrusted.load_json(untrusted.read(connection.getresponse(), "it"))
             except (http.client.HTTPException, ValueError) as error:
                 raise OSError(f"its answer cannot be read: {error}") from None
         return answer if isinstance(answer, dict) else {}
@@ -243,6 +248,13 @@ def _last_error(log: str) -> str:
         elif stop_message and (match := _QEMU_ERROR.fullmatch(message)):
             return log_lines.format_line(match[1])
     return log_lines.format_line(stop_message)
+
+
+def valid_timeout(option: str, seconds: float) -> float:
+    """Return ``seconds``, or raise LimactlError if they are no timeout."""
+    if not 0 < seconds <= MAX_TIMEOUT:
+        raise LimactlError(f"{option} is {seconds:g}: give more than 0 and at most {MAX_TIMEOUT} s.", everywhere=True)
+    return seconds
 
 
 def find_limactl(program: str) -> str:

@@ -27,6 +27,7 @@ from ...module_utils.generator.checks.worker_memory import holder
 from ...module_utils.generator.workload import GLOBAL, workload
 from ...module_utils.judge import blame
 from ...module_utils.node.sampler import counters
+from ...module_utils.records import limits
 from ...module_utils.records.figures import Figure
 from ...module_utils.records.measurements.capacity import CapacityResult, Growth, SizeFailure, SizeRow
 from ...module_utils.records.measurements.resources import Resources
@@ -114,6 +115,18 @@ def undecided_advice(measurements: Measurements) -> str:
     return f"Run again with a higher warren_load_capacity_budget (now {search.budget:g})."
 
 
+def _size_errors(name: str, size: int, settings: Settings) -> list[str]:
+    """Return an error if the load at the ``size`` of setting ``name`` would be past a limit."""
+    dimension, services, nodes = settings["capacity_dimension"], settings["services"], settings.get("nodes", 1)
+    load = workload(settings["kinds"], "", size if dimension == "replicas" else settings["replicas"])
+    shares = zip(load.kinds, load.shares(size if dimension == "services" else services), strict=True)
+    containers = sum(count * kind.containers(size if dimension == "nodes" else nodes) for kind, count in shares)
+    cause = f"warren_load_{name}"
+    return limits.excess(cause, size, DIMENSIONS[dimension], limits.MAX_SIZE[dimension], "lower it") or limits.excess(
+        cause, containers, "containers", limits.MAX_CONTAINERS, "lower it"
+    )
+
+
 class Capacity(Phase[CapacityResult]):
     name = module = judge_as = "capacity"
     title = "Find the capacity"
@@ -183,6 +196,9 @@ class Capacity(Phase[CapacityResult]):
             )
         if start and max_size and start > max_size:
             raise SettingsError("warren_load_capacity_start is above warren_load_capacity_max: lower it.")
+        for name, size in (("capacity_start", start), ("capacity_max", max_size)):
+            if size and (errors := _size_errors(name, size, settings)):
+                raise SettingsError(errors[0])
         if settings["capacity_budget"] < 2 * settings["latency_seconds"]:
             min_budget = clock(2 * settings["latency_seconds"])
             raise SettingsError(

@@ -112,6 +112,7 @@ class Hold(Phase[HoldResult]):
 
     def add_demand(self, demand: Demand, options: StepOptions) -> None:
         demand.hold += options["hold"]
+        demand.replaced += _replacement_count(options)
         demand.profile_interval = max(demand.profile_interval, options["hold_profile_interval"])
         if not options["churn_purge"]:
             demand.created += options["replicas"] * _replacement_count(options)

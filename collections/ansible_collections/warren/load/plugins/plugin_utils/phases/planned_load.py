@@ -87,6 +87,8 @@ class Demand:
     created: int = 0
     added_by_resizing: int = 0  # the maximum number of containers that resizing adds
     calls: int = 0  # the number of calls that are stored as samples
+    polls: int = 0  # the most outage polls that one step schedules
+    replaced: int = 0  # the number of services that churn replaces
     hold: float = 0.0  # the total seconds for which the load is held
     profile_interval: float = 0.0  # seconds between heap profiles, if a step has its own interval
     per_node: int = 0  # the number of containers that global services ever create on each node

@@ -5,10 +5,12 @@
 
 from __future__ import annotations
 
+from ...module_utils.generator.phases.faults.probe import STREAMS
 from ...module_utils.records.measurements.faults import ProbeResult
 from ..measure.measures import Measure
 from .base import Arguments
 from .faults import FaultPhase, is_steady
+from .planned_load import Demand
 from .recovery import RecoveryPhase
 from .step import StepOptions
 
@@ -44,6 +46,10 @@ class OutagePollsPhase(FaultPhase[ProbeResult]):
                 "_creates_only": options["step"]["key"] == options["first_cut"],
             }
         return arguments
+
+    def add_demand(self, demand: Demand, options: StepOptions) -> None:
+        rate = options["probe_rate"] * len(STREAMS) * len(options["managers"])
+        demand.polls = max(demand.polls, round(rate * super().deadline(options)))
 
     def deadline(self, options: StepOptions) -> float:
         return super().deadline(options) + 60

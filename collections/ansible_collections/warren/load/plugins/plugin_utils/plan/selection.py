@@ -136,8 +136,8 @@ def _objectives(scenario: Scenario, built_in: list[t.Any]) -> list[dict[str, t.A
             # If a scenario mentions a built-in objective, enable that objective for the scenario.
             row.setdefault("scenarios", [scenario.judge_as])
         changes.append(row)
-        try:
-            merge(built_in, changes)
-        except ObjectiveError as error:
-            raise scenario_files.ScenarioError(str(error)) from error
+    try:
+        merge(built_in, changes)
+    except ObjectiveError as error:
+        raise scenario_files.ScenarioError(str(error)) from error
     return changes

@@ -19,6 +19,7 @@ from ..deploy import program_sources
 from ..paths import COLLECTION
 from ..plan.scenario_files import built_in_names
 from ..results.results_error import ResultsError
+from ..settings.declarations import as_text
 from ..settings.follow_up import follow_up
 from ..settings.model import RunningNode, Settings
 
@@ -82,12 +83,12 @@ def parse_runs(value: object) -> int | None:
     """Parse the number of runs, or return None if it was not given. Raises ResultsError."""
     if value in (None, ""):
         return None
-    text = str(value).strip()
-    if not (text.isascii() and text.isdigit() and MIN_RUNS <= int(text) <= MAX_RUNS):
+    text = as_text(value).strip()
+    if not (text.isascii() and text.isdigit() and MIN_RUNS <= float(text) <= MAX_RUNS):
         raise ResultsError(
             f"runs is {untrusted.sanitise_text(text)[:40]!r}: give a whole number from {MIN_RUNS} to {MAX_RUNS}."
         )
-    return int(text)
+    return int(float(text))
 
 
 def resolve_playbook(playbook: str, cluster: Settings) -> tuple[str, dict[str, object]]:

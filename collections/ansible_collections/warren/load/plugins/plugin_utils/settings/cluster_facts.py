@@ -21,7 +21,7 @@ from .cluster.addresses import MANAGER_ADDRESS_SETTINGS
 from .cluster.folders import path_setting
 from .cluster.inventory import NETNS_CONNECTION, Surroundings
 from .cluster.topology import WORDS, ClusterTopology
-from .declarations import HOST_CREATION, PER_HOST, SETTINGS
+from .declarations import HOST_CREATION, PER_HOST, SETTINGS, Setting
 from .declared import Declared
 from .fixed_defects import fixed_defects
 from .model import (
@@ -43,6 +43,7 @@ from .values import Public
 PASS_THROUGH = [name for name in SETTINGS if name not in HOST_CREATION | PER_HOST]
 SLEEP_IMAGE = "sleep-image.tar"  # what a sandbox with real workers runs if the user gives no archive
 MIN_FAULT_CONCURRENCY = 16  # minimum concurrency of creates in a fault run
+DEFECT_NUMBER = Setting("", "The number of a simulated defect.", "number", maximum=100_000)
 OWNER_MARKS = {"lima": "lima_owner", "aws": "warren_load_host_id", "hetzner": "warren_load_host_id"}
 SIMULATED = "Simulated managers have no profiles: to profile a real Warren, give its path in warren_load_binary."
 
@@ -55,6 +56,7 @@ def derive(public: Public, surroundings: Surroundings) -> Settings:
     declared["repairs"], declared["fixed"] = _repairs(cluster), cluster.fixed
     declared["heartbeats"] = public.get("heartbeats", cluster.running_labels.get("heartbeats"))
     declared["access_from"] = access.networks(public)
+    _check_defect_numbers(public, declared["defects"])
     settings: Settings = {
         **declared,
         **_nodes(cluster),
@@ -111,6 +113,15 @@ def _repairs(cluster: ClusterTopology) -> list[str]:
             "repairs", cluster.public.given("repairs"), f"choose from {', '.join(valid_names)}"
         )
     return requested or [name for name in cluster.running_labels.get("repairs", "").split(",") if name]
+
+
+def _check_defect_numbers(public: Public, defects: list[str]) -> None:
+    """Record an error for each NAME=NUMBER whose number is out of range. The simulator checks the names."""
+    for defect in (defect for defect in defects if "=" in defect):
+        try:
+            DEFECT_NUMBER.parse(defect.partition("=")[2])
+        except ValueError:
+            public.record_invalid("defects", defect, f"end it with a number from 0 to {DEFECT_NUMBER.limit}")
 
 
 def _idle_repair_notes(cluster: ClusterTopology, repairs: list[str]) -> list[str]:

@@ -34,7 +34,10 @@ ARGUMENTS = {
 }
 # The settings that size the latency test. Any two of them determine the third.
 LATENCY_PLAN = ("latency_calls", "latency_rate", "latency_seconds")
-NUMBER_LIMIT = 1e9  # exclusive upper bound of the numeric settings that declare no maximum
+NUMERIC = ("integer", "number", "duration")
+MAX_CHARACTERS = 4096  # of a text, or of an entry of a list
+MAX_ENTRIES = 1000
+SMALLEST = 1e-6  # of the numbers above 0, so that a quotient stays finite
 UNITS = {"milliseconds": 0.001, "seconds": 1.0, "hours": 3600.0}
 
 Kind = t.Literal["text", "boolean", "integer", "number", "duration", "list"]
@@ -51,7 +54,7 @@ class Setting:
     choices: Sequence[str] = ()
     unit: str = ""  # it applies to input without a unit, and to the parsed value
     minimum: float = 0
-    maximum: float = NUMBER_LIMIT
+    maximum: float = 0
     default: object = None
     short: str = ""
     scope: Scope = "cluster"
@@ -63,7 +66,10 @@ class Setting:
         """Convert ``value`` to the setting's type. If it is invalid, raise a ValueError that says how to fix it."""
         text = as_text(value)
         if self.type == "list":
-            return [as_text(word).strip() for word in (value if isinstance(value, list) else text.split(","))]
+            words = value if isinstance(value, list) else text.split(",")
+            if len(words) > MAX_ENTRIES:
+                raise ValueError(f"give at most {MAX_ENTRIES} entries")
+            return [_short(as_text(word).strip()) for word in words]
         if self.type == "boolean":
             try:
                 return boolean(text)
@@ -75,18 +81,26 @@ class Setting:
             return self._parse_number(text)
         if self.choices and text not in self.choices:
             raise ValueError(f"choose one of {', '.join(self.choices)}")
-        return text
+        return _short(text)
+
+    @property
+    def limit(self) -> str:
+        """The maximum of a numeric setting, as messages and the manual give it."""
+        return self._longest() if self.unit else f"{self.maximum:.10g}"
+
+    def _longest(self) -> str:
+        days, rest = divmod(self.maximum * UNITS[self.unit], 24 * UNITS["hours"])
+        return self._format_duration(self.maximum) if rest else f"{days:.0f} days"
 
     def _parse_duration(self, text: str) -> float:
         unit = UNITS[self.unit]
         seconds = duration_seconds(text, unit)
-        if self.minimum * unit <= seconds < NUMBER_LIMIT and seconds <= self.maximum * unit:
+        if self.minimum * unit <= seconds <= self.maximum * unit:
             return seconds / unit
         minimum_text = self._format_duration(self.minimum) if self.minimum else "0"
-        maximum_text = self._format_duration(self.maximum) if self.maximum < NUMBER_LIMIT else "30 years"
         plain_example = "90" if self.unit == "seconds" else f"90 ({self.unit})"
-        examples = f"{plain_example} or 15m" if self.maximum < NUMBER_LIMIT else f"{plain_example}, 15m or 1h30m"
-        raise ValueError(f"give a time from {minimum_text} to {maximum_text}, such as {examples}")
+        examples = f"{plain_example}, 15m or 1h30m" if self.maximum * unit > 3600 else f"{plain_example} or 30s"
+        raise ValueError(f"give a time from {minimum_text} to {self.limit}, such as {examples}")
 
     def _format_duration(self, value: float) -> str:
         return f"{value:.10g} {self.unit.removesuffix('s') if value == 1 else self.unit}"
@@ -97,14 +111,19 @@ class Setting:
             number = float(text)
         except ValueError:
             number = math.nan
-        has_maximum = self.maximum != NUMBER_LIMIT
-        small_enough = number <= self.maximum if has_maximum else number < NUMBER_LIMIT
-        if self.minimum <= number and small_enough and (number.is_integer() or not is_integer):
+        if 0 < number < SMALLEST and not (is_integer or self.minimum):
+            raise ValueError(f"it must be 0, or {SMALLEST:f} to {self.limit}")
+        if self.minimum <= number <= self.maximum and (number.is_integer() or not is_integer):
             return int(number) if is_integer else number
-        allowed = f"less than {NUMBER_LIMIT:.0f}" if number >= NUMBER_LIMIT else f"{self.minimum:g} or more"
-        if has_maximum:
-            allowed = f"{self.minimum:g} to {self.maximum:.10g}"
-        raise ValueError(f"it must be {'a whole number' if is_integer else 'a number'}, {allowed}")
+        raise ValueError(
+            f"it must be {'a whole number' if is_integer else 'a number'}, {self.minimum:g} to {self.limit}"
+        )
+
+
+def _short(text: str) -> str:
+    if len(text) > MAX_CHARACTERS:
+        raise ValueError(f"give at most {MAX_CHARACTERS} characters")
+    return text
 
 
 def as_text(value: object) -> str:

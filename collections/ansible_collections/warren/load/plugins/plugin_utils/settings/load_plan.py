@@ -13,9 +13,11 @@ from ...module_utils.api.timers import window
 from ...module_utils.generator.engine.arrivals import mean_share, schedule_duration
 from ...module_utils.generator.timing.methods import DEFAULT, parse_mix
 from ...module_utils.generator.workload import GLOBAL, Kind, Workload
+from ...module_utils.records import limits
+from ...module_utils.text import untrusted
 from .cluster.folders import path_setting
 from .cluster.topology import ClusterTopology
-from .declarations import LATENCY_PLAN
+from .declarations import LATENCY_PLAN, PREFIX, SETTINGS
 from .model import DeadlineSettings, HoldSettings, LatencySettings, ServiceKind, WorkloadSettings
 from .user_files import services_file
 from .values import Public
@@ -48,6 +50,7 @@ def workload(cluster: ClusterTopology) -> WorkloadSettings:
     if cluster.wants_real and not public.get("image_archive"):
         public.errors += _sleep_image_errors([kind for kind, _count in used_kinds])
     from_file = bool(public.get("services_file"))
+    public.errors += _size_errors(used_kinds, nodes, from_file=from_file)
     kind_rows: list[ServiceKind] = [
         {
             "services": count,
@@ -73,6 +76,19 @@ def workload(cluster: ClusterTopology) -> WorkloadSettings:
         "kinds": json.dumps([vars(kind) for kind in kinds]) if from_file else "",
         "kinds_shown": kind_rows if from_file else [],
     }
+
+
+def _size_errors(kinds: list[tuple[Kind, int]], nodes: int, *, from_file: bool) -> list[str]:
+    """Return an error if Warren could not list the containers in one reply. ``kinds`` has (kind, services)."""
+    cause = f"{PREFIX}services and {PREFIX}{'services_file' if from_file else 'replicas'}"
+    counts = [(kind, services * kind.containers(nodes)) for kind, services in kinds]
+    if any(kind.mode == GLOBAL for kind, _count in counts):
+        cause += f", with global services on {nodes} workers,"
+    size = sum(count * sum(map(len, (*kind.env, *kind.values()))) for kind, count in counts)
+    most_mb = untrusted.MAX_REPLY_BYTES // untrusted.MEGABYTE
+    return limits.excess(
+        cause, sum(count for _kind, count in counts), "containers", limits.MAX_CONTAINERS
+    ) or limits.excess(cause, size / untrusted.MEGABYTE, "MB of environments and commands in the containers", most_mb)
 
 
 def _sleep_image_errors(kinds: list[Kind]) -> list[str]:
@@ -110,6 +126,9 @@ def _kinds(cluster: ClusterTopology) -> list[Kind]:
 
 def deadlines(public: Public, services: int, containers: int, rate: float) -> DeadlineSettings:
     """Return the phases' deadlines. The defaults are generous, because a deadline only prevents a hang."""
+    if rate:
+        cause, days = f"{PREFIX}services and {PREFIX}create_rate", services / rate / limits.DAY
+        public.errors += limits.excess(cause, days, "days of creates", _days("create_deadline"), "raise the rate")
     return {
         "create_deadline": public.get("create_deadline", 120.0 + max(2.0, 1 / rate if rate else 0.0) * services),
         "await_deadline": public.get("await_deadline", max(300.0, containers / 10)),
@@ -129,7 +148,10 @@ def hold_plan(public: Public, services: int) -> HoldSettings:
     if public.given("profile_interval") is None:
         # About ten heap profiles are enough to distinguish a leak from a cache that is filling.
         profile_interval = max(profile_interval, hold / 12)
-    return {"replaced": count_replacements(services, churn, hold, interval), "hold_profile_interval": profile_interval}
+    replaced = count_replacements(services, churn, hold, interval)
+    cause = f"{PREFIX}services, {PREFIX}hold, {PREFIX}churn and {PREFIX}churn_interval"
+    public.errors += limits.excess(cause, replaced, "replacements", limits.MAX_REPLACED, "replace fewer services")
+    return {"replaced": replaced, "hold_profile_interval": profile_interval}
 
 
 def latency_plan(public: Public, scale: str, clock_factor: float) -> LatencySettings:
@@ -146,6 +168,8 @@ def latency_plan(public: Public, scale: str, clock_factor: float) -> LatencySett
         calls = max(1, round(rate * share * seconds))
     seconds = schedule_duration(arrivals, rate, calls)
     lead_in_seconds = min(MAX_WARM_UP, seconds / 20)
+    warm_up = public.get("latency_warm_up", lead_in_seconds)
+    public.errors += _latency_errors(public, calls, rate, seconds, warm_up)
     return {
         "latency_arrivals": arrivals,
         "latency_calls": calls,
@@ -153,8 +177,24 @@ def latency_plan(public: Public, scale: str, clock_factor: float) -> LatencySett
         "latency_seconds": seconds,
         "latency_window": window_seconds,
         "latency_calibration": lead_in_seconds,
-        "latency_warm_up": public.get("latency_warm_up", lead_in_seconds),
+        "latency_warm_up": warm_up,
     }
+
+
+def _latency_errors(public: Public, calls: int, rate: float, seconds: float, warm_up: float) -> list[str]:
+    """Return an error if the value that follows from the given ones is past the limit of its own setting."""
+    names = [PREFIX + name for name in (*LATENCY_PLAN, "latency_arrivals") if public.given(name) is not None]
+    cause, remedy = " and ".join(names) or f"{PREFIX}clock_factor", "choose other values"
+    return (
+        limits.excess(cause, calls, "calls", limits.MAX_CALLS, "send fewer calls")
+        or limits.excess(cause, rate, "calls a second", SETTINGS["latency_rate"].maximum, remedy)
+        or limits.excess(cause, round(seconds) / limits.DAY, "days of calls", _days("latency_seconds"), remedy)
+        or limits.excess(f"{PREFIX}latency_warm_up", rate * warm_up, "calls", limits.MAX_CALLS, "shorten it")
+    )
+
+
+def _days(setting: str) -> float:
+    return SETTINGS[setting].maximum / limits.DAY
 
 
 def methods(public: Public) -> list[str]:

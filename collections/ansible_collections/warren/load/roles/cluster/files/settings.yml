@@ -1,12 +1,14 @@
 ---
 # Declares every setting, without its prefix warren_load_, under the title of its section in the manual.
-# `make format` writes meta/argument_specs.yml, docs/settings.md the Python types and constants, and plugins' defaults from this file.
+# `make format` writes meta/argument_specs.yml, docs/settings.md, the limits in docs/security.md, the Python types and constants,
+# and plugins' defaults from this file.
 #
 # description       in Ansible's markup. The sentences about the type and the short name are added
 # type              text (the default), boolean, integer, number, duration or list
 # choices           the values that a text may have
 # unit              of a duration: milliseconds, seconds or hours
-# minimum, maximum  by default 0, and less than 1e9
+# minimum           by default 0
+# maximum           every integer, number and duration needs one, well above real use. Limits of products are in records/limits.py
 # default           leave it out if the code derives it from other settings
 # short             a second name, for -e
 # scope             cluster (the default): one value, the generator's
@@ -95,11 +97,13 @@ Cluster and program:
       its number. A Warren with TLS gets 1 by default, unless C(warren_load_fixed) has V(manager-join).
     type: integer
     minimum: 1
+    maximum: 100
   workers:
     description: >-
       Number of hollow workers, on the generator or divided among the group C(hollow_workers). By default 0. In the sandbox it is the number
       of workers of either kind, and depends on the scale.
     type: integer
+    maximum: 10000
   provider:
     description: >-
       Where C(hosts_up) creates hosts: V(lima), V(netns), V(aws) or V(hetzner). The inventory sets it.
@@ -128,12 +132,14 @@ Creating hosts:
       C(warren_load_fixed) has V(manager-join).
     type: integer
     minimum: 1
+    maximum: 100
     default: 3
     short: managers
     scope: new_hosts
   worker_hosts:
     description: Number of worker hosts that the playbook C(hosts_up) creates.
     type: integer
+    maximum: 1000
     default: 2
     short: workers
     scope: new_hosts
@@ -148,6 +154,7 @@ Creating hosts:
     description: Delay of every packet that a namespace sends, so a round trip takes twice as much. Needs netem.
     type: duration
     unit: milliseconds
+    maximum: 60000
     default: 0
     scope: new_hosts
   netns_loss:
@@ -161,6 +168,7 @@ Creating hosts:
       Number of generator hosts that C(hosts_up) creates. On Lima it creates none unless this is given. In namespaces, V(1) means the
       controller.
     type: integer
+    maximum: 100
     default: 1
     short: generators
     scope: new_hosts
@@ -177,6 +185,7 @@ Creating hosts:
     description: Disk size of AWS hosts in GB.
     type: integer
     minimum: 8
+    maximum: 10000
     default: 20
     scope: new_hosts
   manager_disk_type:
@@ -200,6 +209,7 @@ Creating hosts:
     type: duration
     unit: hours
     minimum: 0.25
+    maximum: 2400
     default: 8
     scope: new_hosts
     incidental: true
@@ -212,6 +222,7 @@ Creating hosts:
     type: duration
     unit: seconds
     minimum: 1
+    maximum: &month 2592000
     default: 300
     scope: new_hosts
     incidental: true
@@ -255,11 +266,13 @@ Size of the load:
     description: Number of services to create. The default depends on C(warren_load_scale).
     type: integer
     minimum: 1
+    maximum: 100000
     short: services
   replicas:
     description: Number of containers for each service. The default depends on C(warren_load_scale).
     type: integer
     minimum: 1
+    maximum: 10000
     short: replicas
   scenario_file:
     description: The scenario that playbook C(scenario) runs, as the path of a YAML file or the name of a built-in scenario.
@@ -277,6 +290,7 @@ Containers:
     description: >-
       Memory in MB that a real container needs, with its shim. A run is refused if a worker has too little. V(0) disables this check.
     type: number
+    maximum: 1000000
     default: 8
     incidental: true
     ansible_type: float
@@ -358,11 +372,13 @@ Create, await and cleanup:
     description: Number of create calls that may be outstanding at a time.
     type: integer
     minimum: 1
+    maximum: 10000
     default: 1
     plugin_options: [modules/create.concurrency]
   create_rate:
     description: Planned create calls per second. With V(0), services are created as fast as C(warren_load_create_concurrency) allows.
     type: number
+    maximum: 100000
     default: 0
     plugin_options: [modules/create.rate]
   create_deadline:
@@ -371,18 +387,21 @@ Create, await and cleanup:
     type: duration
     unit: seconds
     minimum: 1
+    maximum: *month
     incidental: true
   await_deadline:
     description: How long to wait until all containers run. The default is 300 s or 0.1 s per container, whichever is longer.
     type: duration
     unit: seconds
     minimum: 1
+    maximum: *month
     incidental: true
   cleanup_deadline:
     description: If Warren removes nothing for this long, the cleanup stops and reports what is left.
     type: duration
     unit: seconds
     minimum: 1
+    maximum: *month
     default: 120
     incidental: true
 
@@ -391,6 +410,7 @@ Latency:
     description: Number of calls that measure latency. By default 1000 at scale V(small) and 3000 otherwise.
     type: integer
     minimum: 1
+    maximum: 50000000
   latency_seconds:
     description: >-
       How long to measure latency. By default 60 s at scale V(small) and 120 s otherwise, divided by C(warren_load_clock_factor). In a load
@@ -398,12 +418,14 @@ Latency:
     type: duration
     unit: seconds
     minimum: 1
+    maximum: *month
   latency_rate:
     description: >-
       Planned calls per second, or the final rate of V(ramp) and V(steps). Set at most two of rate, calls and seconds. C(api_throughput)
       finds the rate itself.
     type: number
     minimum: 0.001
+    maximum: 100000
   latency_arrivals:
     description: >-
       How the calls are spaced. V(poisson) is random, as with independent users. V(ramp) raises the rate steadily, and V(steps) in five
@@ -418,6 +440,7 @@ Latency:
       duration, whichever is shorter.
     type: duration
     unit: seconds
+    maximum: 3600
   latency_methods:
     description: >-
       RPCs to call, by their names since Warren v1.1, with weights as in V(ListServices:8,GetService:1,UpdateService:1). Reads are
@@ -430,6 +453,7 @@ Latency:
   latency_concurrency:
     description: Number of callers in a closed loop, whose latency is reported but not judged. With V(0), calls are sent at planned times.
     type: integer
+    maximum: 10000
     default: 0
     plugin_options: [modules/latency.concurrency]
   give_up:
@@ -480,6 +504,7 @@ Profiles:
     type: duration
     unit: seconds
     minimum: 1
+    maximum: 3600
     default: 30
     incidental: true
     plugin_options: [modules/profile.cpu_seconds]
@@ -489,6 +514,7 @@ Profiles:
       after every ten profiles. V(0) disables these profiles.
     type: duration
     unit: seconds
+    maximum: *month
     default: 30
     incidental: true
   memory_profile_rate:
@@ -496,6 +522,7 @@ Profiles:
       Bytes per heap sample in the nodes that the playbooks start. V(0) keeps Go's 512 KB. Smaller values find smaller leaks but cost CPU;
       see C(docs/profiles.md). A sandbox that C(leak_detection) starts uses V(4096).
     type: integer
+    maximum: 1000000000
     default: 0
     scope: node
     incidental: true
@@ -526,6 +553,7 @@ Capacity search:
     type: duration
     unit: seconds
     minimum: 1
+    maximum: *month
     default: 1800
     short: budget
     plugin_options: [modules/capacity.budget]
@@ -533,14 +561,17 @@ Capacity search:
     description: The first size that the search tries; see C(docs/capacity.md) for the defaults.
     type: integer
     minimum: 1
+    maximum: 100000
   capacity_max:
     description: The largest size that the search tries.
     type: integer
     minimum: 1
+    maximum: 100000
   capacity_predict:
     description: A size for which the report estimates a manager's memory and CPU.
     type: integer
     minimum: 1
+    maximum: 1000000000
     short: predict
 
 Soak and leak detection:
@@ -549,6 +580,7 @@ Soak and leak detection:
     type: duration
     unit: seconds
     minimum: 1
+    maximum: *month
     default: 3600
     short: hold
   churn:
@@ -563,6 +595,7 @@ Soak and leak detection:
     type: duration
     unit: seconds
     minimum: 1
+    maximum: *month
     default: 60
     plugin_options: [modules/hold.churn_interval]
   churn_purge:
@@ -577,12 +610,14 @@ Soak and leak detection:
     type: duration
     unit: seconds
     minimum: 1
+    maximum: *month
     default: 1800
     short: settle
   rounds:
     description: How many times the playbook C(leak_detection) creates and deletes its services.
     type: integer
     minimum: 1
+    maximum: 1000
     default: 6
     short: rounds
 
@@ -603,6 +638,7 @@ Faults:
       start of the step, and is 15 s.
     type: duration
     unit: seconds
+    maximum: *month
   fault_seconds:
     description: >-
       How long a fault lasts on each target. For a pause or cut, the default is 90 s for a worker and 45 s for the only manager, because
@@ -616,6 +652,7 @@ Faults:
     description: Number of followers or workers to hit, one after another.
     type: integer
     minimum: 1
+    maximum: 1000
     default: 1
     plugin_options: [modules/fault_target.count]
   fault_together:
@@ -645,28 +682,33 @@ Faults:
     type: duration
     unit: seconds
     minimum: -1000000
+    maximum: 315360000
     default: 0
     plugin_options: [modules/fault.offset]
   fault_memory:
     description: Memory in MB that fault V(memory_pressure) allocates.
     type: integer
+    maximum: 1000000
     default: 0
     plugin_options: [modules/fault.memory]
   fault_disk_rate:
     description: >-
       Limit in bytes per second that fault V(slow_disk) sets. The limit applies to reads and writes separately. V(0) sets no limit.
     type: integer
+    maximum: 1000000000
     default: 0
     plugin_options: [modules/fault.bytes_per_second]
   fault_disk_iops:
     description: Like C(warren_load_fault_disk_rate), in operations per second.
     type: integer
+    maximum: 1000000000
     default: 0
     plugin_options: [modules/fault.iops]
   probe_rate:
     description: Outage polls during a fault. Each manager gets this many writes a second, and as many reads and leader lookups.
     type: number
     minimum: 10
+    maximum: 1000
     default: 20
     plugin_options: [modules/probe.rate]
 
@@ -722,6 +764,7 @@ Simulator and hollow workers:
     description: Speed-up factor for the timers of the simulator and of hollow workers.
     type: number
     minimum: 0.001
+    maximum: 1000
     default: 1
     scope: node
     incidental: true

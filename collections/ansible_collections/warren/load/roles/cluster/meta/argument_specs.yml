@@ -62,11 +62,11 @@ argument_specs:
       warren_load_managers:
         description: Number of managers, V(1), V(3) or V(5). By default, as many as the inventory lists or the sandbox's
           scale has. A running sandbox keeps its number. A Warren with TLS gets 1 by default, unless C(warren_load_fixed)
-          has V(manager-join). Integer, 1 or more.
+          has V(manager-join). Integer, 1 to 100.
         type: raw
       warren_load_workers:
         description: Number of hollow workers, on the generator or divided among the group C(hollow_workers). By default
-          0. In the sandbox it is the number of workers of either kind, and depends on the scale. Integer, 0 or more.
+          0. In the sandbox it is the number of workers of either kind, and depends on the scale. Integer, 0 to 10000.
         type: raw
       warren_load_provider:
         description: 'Where C(hosts_up) creates hosts: V(lima), V(netns), V(aws) or V(hetzner). The inventory sets it.'
@@ -85,11 +85,11 @@ argument_specs:
         type: path
       warren_load_manager_hosts:
         description: Number of manager hosts that the playbook C(hosts_up) creates. The default is 1 if C(warren_load_binary)
-          uses TLS, unless C(warren_load_fixed) has V(manager-join). Integer, 1 or more. Short name C(managers).
+          uses TLS, unless C(warren_load_fixed) has V(manager-join). Integer, 1 to 100. Short name C(managers).
         type: raw
         default: 3
       warren_load_worker_hosts:
-        description: Number of worker hosts that the playbook C(hosts_up) creates. Integer, 0 or more. Short name C(workers).
+        description: Number of worker hosts that the playbook C(hosts_up) creates. Integer, 0 to 1000. Short name C(workers).
         type: raw
         default: 2
       warren_load_netns_range:
@@ -99,7 +99,7 @@ argument_specs:
         default: auto
       warren_load_netns_latency:
         description: Delay of every packet that a namespace sends, so a round trip takes twice as much. Needs netem. Duration
-          in milliseconds, 0 or more.
+          in milliseconds, 0 to 60000.
         type: raw
         default: 0
       warren_load_netns_loss:
@@ -109,7 +109,7 @@ argument_specs:
         default: 0
       warren_load_generator_hosts:
         description: Number of generator hosts that C(hosts_up) creates. On Lima it creates none unless this is given.
-          In namespaces, V(1) means the controller. Integer, 0 or more. Short name C(generators).
+          In namespaces, V(1) means the controller. Integer, 0 to 100. Short name C(generators).
         type: raw
         default: 1
       warren_load_machine_types:
@@ -120,7 +120,7 @@ argument_specs:
         description: Machine image of cloud hosts. On AWS, give the AMI id. By default the newest Debian 12.
         type: str
       warren_load_machine_disk:
-        description: Disk size of AWS hosts in GB. Integer, 8 or more.
+        description: Disk size of AWS hosts in GB. Integer, 8 to 10000.
         type: raw
         default: 20
       warren_load_manager_disk_type:
@@ -137,7 +137,7 @@ argument_specs:
         default: false
       warren_load_expires_after:
         description: Time after which the cloud hosts of hosts-up.yml expire. AWS hosts then terminate, but Hetzner's
-          keep running. Duration in hours, 0.25 or more.
+          keep running. Duration in hours, 0.25 to 2400.
         type: raw
         default: 8
       warren_load_owner:
@@ -145,7 +145,7 @@ argument_specs:
           have the same owner.
         type: str
       warren_load_answer_deadline:
-        description: How long to wait for new hosts to accept SSH connections. Duration in seconds, 1 or more.
+        description: How long to wait for new hosts to accept SSH connections. Duration in seconds, 1 to 2592000.
         type: raw
         default: 300
       warren_load_zone:
@@ -175,12 +175,12 @@ argument_specs:
         type: str
         default: small
       warren_load_services:
-        description: Number of services to create. The default depends on C(warren_load_scale). Integer, 1 or more. Short
-          name C(services).
+        description: Number of services to create. The default depends on C(warren_load_scale). Integer, 1 to 100000.
+          Short name C(services).
         type: raw
       warren_load_replicas:
-        description: Number of containers for each service. The default depends on C(warren_load_scale). Integer, 1 or
-          more. Short name C(replicas).
+        description: Number of containers for each service. The default depends on C(warren_load_scale). Integer, 1 to
+          10000. Short name C(replicas).
         type: raw
       warren_load_scenario_file:
         description: The scenario that playbook C(scenario) runs, as the path of a YAML file or the name of a built-in
@@ -196,7 +196,7 @@ argument_specs:
         default: registry.k8s.io/pause:3.9
       warren_load_container_memory:
         description: Memory in MB that a real container needs, with its shim. A run is refused if a worker has too little.
-          V(0) disables this check. Number, 0 or more.
+          V(0) disables this check. Number, 0 to 1000000.
         type: float
         default: 8
       warren_load_image_archive:
@@ -257,38 +257,38 @@ argument_specs:
         description: A file that changes, adds or switches off objectives. See C(docs/objectives.md).
         type: str
       warren_load_create_concurrency:
-        description: Number of create calls that may be outstanding at a time. Integer, 1 or more.
+        description: Number of create calls that may be outstanding at a time. Integer, 1 to 10000.
         type: raw
         default: 1
       warren_load_create_rate:
         description: Planned create calls per second. With V(0), services are created as fast as C(warren_load_create_concurrency)
-          allows. Number, 0 or more.
+          allows. Number, 0 to 100000.
         type: raw
         default: 0
       warren_load_create_deadline:
         description: Timeout of the create phase. By default 120 s plus 2 s for each service. The default also allows
-          for C(warren_load_create_rate). Duration in seconds, 1 or more.
+          for C(warren_load_create_rate). Duration in seconds, 1 to 2592000.
         type: raw
       warren_load_await_deadline:
         description: How long to wait until all containers run. The default is 300 s or 0.1 s per container, whichever
-          is longer. Duration in seconds, 1 or more.
+          is longer. Duration in seconds, 1 to 2592000.
         type: raw
       warren_load_cleanup_deadline:
         description: If Warren removes nothing for this long, the cleanup stops and reports what is left. Duration in
-          seconds, 1 or more.
+          seconds, 1 to 2592000.
         type: raw
         default: 120
       warren_load_latency_calls:
         description: Number of calls that measure latency. By default 1000 at scale V(small) and 3000 otherwise. Integer,
-          1 or more.
+          1 to 50000000.
         type: raw
       warren_load_latency_seconds:
         description: How long to measure latency. By default 60 s at scale V(small) and 120 s otherwise, divided by C(warren_load_clock_factor).
-          In a load test, a p99 cannot pass in less than the default time. Duration in seconds, 1 or more.
+          In a load test, a p99 cannot pass in less than the default time. Duration in seconds, 1 to 2592000.
         type: raw
       warren_load_latency_rate:
         description: Planned calls per second, or the final rate of V(ramp) and V(steps). Set at most two of rate, calls
-          and seconds. C(api_throughput) finds the rate itself. Number, 0.001 or more.
+          and seconds. C(api_throughput) finds the rate itself. Number, 0.001 to 100000.
         type: raw
       warren_load_latency_arrivals:
         description: How the calls are spaced. V(poisson) is random, as with independent users. V(ramp) raises the rate
@@ -298,7 +298,7 @@ argument_specs:
         default: poisson
       warren_load_latency_warm_up:
         description: How long to send calls before the measurement starts. V(0) disables the warm-up. The default is 2
-          s or 5 % of the measurement's duration, whichever is shorter. Duration in seconds, 0 or more.
+          s or 5 % of the measurement's duration, whichever is shorter. Duration in seconds, 0 to 3600.
         type: raw
       warren_load_latency_methods:
         description: RPCs to call, by their names since Warren v1.1, with weights as in V(ListServices:8,GetService:1,UpdateService:1).
@@ -309,7 +309,7 @@ argument_specs:
         default: ListServices
       warren_load_latency_concurrency:
         description: Number of callers in a closed loop, whose latency is reported but not judged. With V(0), calls are
-          sent at planned times. Integer, 0 or more.
+          sent at planned times. Integer, 0 to 10000.
         type: raw
         default: 0
       warren_load_give_up:
@@ -340,19 +340,19 @@ argument_specs:
         type: raw
         default: false
       warren_load_profile_seconds:
-        description: Length of CPU profiles. Duration in seconds, 1 or more.
+        description: Length of CPU profiles. Duration in seconds, 1 to 3600.
         type: raw
         default: 30
       warren_load_profile_interval:
         description: Time between heap and goroutine profiles during a load. The first three intervals are at most 4,
           8 and 16 s. The interval doubles after every ten profiles. V(0) disables these profiles. Duration in seconds,
-          0 or more.
+          0 to 2592000.
         type: raw
         default: 30
       warren_load_memory_profile_rate:
         description: Bytes per heap sample in the nodes that the playbooks start. V(0) keeps Go's 512 KB. Smaller values
           find smaller leaks but cost CPU; see C(docs/profiles.md). A sandbox that C(leak_detection) starts uses V(4096).
-          Integer, 0 or more.
+          Integer, 0 to 1000000000.
         type: raw
         default: 0
       warren_load_scale_to:
@@ -372,21 +372,21 @@ argument_specs:
         type: str
         default: services
       warren_load_capacity_budget:
-        description: Time limit of the search. Duration in seconds, 1 or more. Short name C(budget).
+        description: Time limit of the search. Duration in seconds, 1 to 2592000. Short name C(budget).
         type: raw
         default: 1800
       warren_load_capacity_start:
-        description: The first size that the search tries; see C(docs/capacity.md) for the defaults. Integer, 1 or more.
+        description: The first size that the search tries; see C(docs/capacity.md) for the defaults. Integer, 1 to 100000.
         type: raw
       warren_load_capacity_max:
-        description: The largest size that the search tries. Integer, 1 or more.
+        description: The largest size that the search tries. Integer, 1 to 100000.
         type: raw
       warren_load_capacity_predict:
-        description: A size for which the report estimates a manager's memory and CPU. Integer, 1 or more. Short name
-          C(predict).
+        description: A size for which the report estimates a manager's memory and CPU. Integer, 1 to 1000000000. Short
+          name C(predict).
         type: raw
       warren_load_hold:
-        description: How long the playbook C(soak) holds the load. Duration in seconds, 1 or more. Short name C(hold).
+        description: How long the playbook C(soak) holds the load. Duration in seconds, 1 to 2592000. Short name C(hold).
         type: raw
         default: 3600
       warren_load_churn:
@@ -395,7 +395,7 @@ argument_specs:
         type: raw
         default: 0
       warren_load_churn_interval:
-        description: Time from the start of one churn cycle to the start of the next. Duration in seconds, 1 or more.
+        description: Time from the start of one churn cycle to the start of the next. Duration in seconds, 1 to 2592000.
         type: raw
         default: 60
       warren_load_churn_purge:
@@ -405,11 +405,11 @@ argument_specs:
         default: true
       warren_load_settle:
         description: How long C(leak_detection) waits after its deletes, as the total for all rounds. Duration in seconds,
-          1 or more. Short name C(settle).
+          1 to 2592000. Short name C(settle).
         type: raw
         default: 1800
       warren_load_rounds:
-        description: How many times the playbook C(leak_detection) creates and deletes its services. Integer, 1 or more.
+        description: How many times the playbook C(leak_detection) creates and deletes its services. Integer, 1 to 1000.
           Short name C(rounds).
         type: raw
         default: 6
@@ -425,7 +425,7 @@ argument_specs:
         type: str
       warren_load_fault_after:
         description: Time from the first create to the fault, by default 30 s for a manager and 60 s for a worker. Under
-          a steady load it counts from the start of the step, and is 15 s. Duration in seconds, 0 or more.
+          a steady load it counts from the start of the step, and is 15 s. Duration in seconds, 0 to 2592000.
         type: raw
       warren_load_fault_seconds:
         description: How long a fault lasts on each target. For a pause or cut, the default is 90 s for a worker and 45
@@ -434,7 +434,7 @@ argument_specs:
         type: raw
         default: 20
       warren_load_fault_count:
-        description: Number of followers or workers to hit, one after another. Integer, 1 or more.
+        description: Number of followers or workers to hit, one after another. Integer, 1 to 1000.
         type: raw
         default: 1
       warren_load_fault_together:
@@ -455,25 +455,25 @@ argument_specs:
           the other nodes use.
         type: str
       warren_load_fault_offset:
-        description: How far the fault V(clock_step) shifts the host's clock. Duration in seconds, -1000000 or more.
+        description: How far the fault V(clock_step) shifts the host's clock. Duration in seconds, -1000000 to 315360000.
         type: raw
         default: 0
       warren_load_fault_memory:
-        description: Memory in MB that fault V(memory_pressure) allocates. Integer, 0 or more.
+        description: Memory in MB that fault V(memory_pressure) allocates. Integer, 0 to 1000000.
         type: raw
         default: 0
       warren_load_fault_disk_rate:
         description: Limit in bytes per second that fault V(slow_disk) sets. The limit applies to reads and writes separately.
-          V(0) sets no limit. Integer, 0 or more.
+          V(0) sets no limit. Integer, 0 to 1000000000.
         type: raw
         default: 0
       warren_load_fault_disk_iops:
-        description: Like C(warren_load_fault_disk_rate), in operations per second. Integer, 0 or more.
+        description: Like C(warren_load_fault_disk_rate), in operations per second. Integer, 0 to 1000000000.
         type: raw
         default: 0
       warren_load_probe_rate:
         description: Outage polls during a fault. Each manager gets this many writes a second, and as many reads and leader
-          lookups. Number, 10 or more.
+          lookups. Number, 10 to 1000.
         type: raw
         default: 20
       warren_load_keep:
@@ -510,7 +510,7 @@ argument_specs:
         type: str
         default: ideal
       warren_load_clock_factor:
-        description: Speed-up factor for the timers of the simulator and of hollow workers. Number, 0.001 or more.
+        description: Speed-up factor for the timers of the simulator and of hollow workers. Number, 0.001 to 1000.
         type: raw
         default: 1
       warren_load_repairs:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Derive a module's argument spec from the dataclass of its options."""
+"""Derive a module's argument spec from the dataclass of its options, and check their limits."""
 
 from __future__ import annotations
 
@@ -10,8 +10,10 @@ import typing as t
 from collections.abc import Mapping
 
 from ...api.channel import MODES
-from ...records import defaults
+from ...records import defaults, limits
+from ...text import untrusted
 from ..engine.arrivals import KINDS
+from ..workload import Kind, Workload
 
 if t.TYPE_CHECKING:
     from _typeshed import DataclassInstance
@@ -61,6 +63,28 @@ def spec_of(kind: type[DataclassInstance], refinements: Mapping[str, Mapping[str
     fields = [field for field in dataclasses.fields(kind) if field.name != "check_mode"]
     spec = {field.name: _option(field, hints[field.name]) for field in fields} | CONNECTION
     return spec | {name: {**spec.get(name, {}), **refined} for name, refined in refinements.items()}
+
+
+def limit_error(options: Mapping[str, object]) -> str:
+    """Return why a module's options are past a limit, or "" if they are not."""
+    return limits.option_error(options) or next(iter(_kinds_errors(options)), "")
+
+
+def _kinds_errors(options: Mapping[str, t.Any]) -> list[str]:
+    try:
+        kinds = [Kind(**kind) for kind in untrusted.load_json(options.get("kinds") or "[]", "kinds")]
+        weight = sum(max(0, kind.weight) for kind in kinds)
+        if not weight <= limits.MAX_SERVICES:
+            return [f"kinds: the weights add up to more than {limits.MAX_SERVICES}: lower them all."]
+        if error := limits.option_error({"replicas": max((kind.replicas for kind in kinds), default=0)}):
+            return [f"kinds: {error}"]
+        shares = Workload(kinds).shares(options["services"]) if weight and "services" in options else ()
+        containers = sum(count * kind.replicas for kind, count in zip(kinds, shares, strict=False))
+    except untrusted.TooLarge as too_deep:
+        return [str(too_deep)]
+    except (TypeError, ValueError):
+        return []  # workload() says what is wrong with their form
+    return limits.excess("services and kinds", containers, "containers", limits.MAX_CONTAINERS)
 
 
 def _option(field: dataclasses.Field[object], hint: object) -> dict[str, object]:

@@ -47,7 +47,7 @@ from ..polling import withdrawal
 from ..polling.observing import in_background, most_frequent
 from ..polling.record_watch import watch_nodes, watch_records
 from ..polling.retries import Retries
-from .arguments import RUN, Arguments, spec_of
+from .arguments import RUN, Arguments, limit_error, spec_of
 
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Coroutine, Mapping
@@ -113,6 +113,8 @@ def _module(arguments: Arguments) -> AnsibleModule:
     ):
         if error is not None:
             module.fail_json(msg=lacking(library))
+    if refusal := limit_error(module.params):
+        module.fail_json(msg=refusal)
     return module
 
 

@@ -15,7 +15,7 @@ from ....module_utils.records.run_names import new_run_id
 from ...ansible_glue import command_line
 from ...ansible_glue.command_line import FROM_PARENT
 from ...phases import TASKS
-from ...plan import selection
+from ...plan import selection, totals
 from ...plan.scenario_files import DEFAULT, Scenario, ScenarioError
 from ...plan.selection import PreparedScenario
 from ...results.results_error import ResultsError
@@ -58,6 +58,8 @@ def check(run: Run, host: StageHost) -> None:
             "groups": record["groups"],
         }
         _check_unused_input(run, scenario, host)
+        if excess := totals.excess_error(run.schedule):
+            raise StageError(excess)
         if errors := [*disk_errors(run), *_objectives_file_errors(run)]:
             raise StageError("\n".join(errors))
 

@@ -13,7 +13,6 @@ import tempfile
 
 from ....module_utils.generator.checks.preflight_checks import disk_needed
 from ....module_utils.text.units import clock
-from ...settings.load_plan import count_replacements
 from ..run import Run
 
 MEGABYTE = 1 << 20
@@ -63,9 +62,8 @@ def disk_errors(run: Run) -> list[str]:
     settings, services, hold = run.settings, run.sizes["services"], run.sizes["hold"]
     processes = 1 + sum(len(sampler["processes"]) for sampler in (*settings["samplers"], *settings["_read_only"]))
     profiled = sum(len(profiler["processes"]) for profiler in settings["profilers"]) if settings["profile"] else 0
-    replacements = count_replacements(services, settings["churn"], hold, settings["churn_interval"])
     needed_mb = run_space_mb(services, settings["replicas"], run.sizes["calls"])
-    needed_mb += hold_space_mb(hold, replacements, processes, profiled)
+    needed_mb += hold_space_mb(hold, run.schedule.demand.replaced, processes, profiled)
     errors = [_space_error("warren_load_results_dir", settings["results_dir"], needed_mb, hold)]
     if settings["local"]:
         # On a local sandbox cluster, the state folder also holds the managers' data.

@@ -14,6 +14,7 @@ from ....module_utils.api.known_defects import MANAGER_JOIN
 from ....module_utils.node.network import manager_network
 from ....module_utils.node.processes import isolation
 from ....module_utils.node.state import state_folder
+from ....module_utils.records import limits
 from ....module_utils.text.untrusted import displayable_url
 from ...deploy.program_sources import ARCH_PLACEHOLDER, dialect_of, is_url
 from ..fixed_defects import fixed_defects
@@ -105,7 +106,7 @@ class ClusterTopology:
         self.hollow_hosts = [host for host, kind in self.kinds.items() if kind == "hollow"]
 
         # These must not keep a cluster from being inspected or stopped.
-        self.start_errors = [*self._join_errors(), *self._tls_errors()]
+        self.start_errors = [*self._join_errors(), *self._tls_errors(), *self._process_errors()]
         public.errors += [*self._errors(), *self.start_errors]
 
     @property
@@ -446,6 +447,11 @@ class ClusterTopology:
                 "warren_load_binary is simulator, but the simulator runs only in the sandbox and in network "
                 "namespaces: give the path of a Warren program for other hosts."
             )
+
+    def _process_errors(self) -> list[str]:
+        reason = "that are real" if self.wants_real else "that a fault can hit"
+        count, things = len(self.real_workers or self.apart), f"processes, one for each of the workers {reason}"
+        return limits.excess("warren_load_workers", count, things, limits.MAX_WORKER_PROCESSES, "ask for fewer")
 
     def _join_errors(self) -> t.Iterator[str]:
         if (

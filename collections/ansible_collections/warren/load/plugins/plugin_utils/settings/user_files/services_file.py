@@ -18,12 +18,14 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ....module_utils.api.images import image_name_error
 from ....module_utils.generator.workload import GLOBAL, REPLICATED, Kind, Workload
+from ....module_utils.records.limits import MAX_SERVICES
+from ....module_utils.records.maximums import MAXIMUM
 from ....module_utils.text import untrusted
 from ....module_utils.text.spelling import correction
 from . import user_yaml
 
 KEYS = tuple(field.name for field in dataclasses.fields(Kind) if not field.name.startswith("_"))
-MOST = {"replicas": 10_000, "weight": 1000, "_limits": 100}
+MOST = {"replicas": MAXIMUM["replicas"], "weight": 1000, "_limits": 100}
 MAX_KINDS = 1000
 IMAGE = "docker.io/library/nginx:alpine"
 EXAMPLE = f"{{image: {IMAGE}, replicas: 3}}"
@@ -149,6 +151,10 @@ def _read_entries(text: str, path: str) -> tuple[list[tuple[int, _KindArguments]
         raise ServicesFileError(
             f"{_SETTING} {path} has {len(entries)} entries: give {MAX_KINDS} at most, and use `weight` to set each "
             "entry's share of the services."
+        )
+    if (weight := sum(entry.get("weight", 1) for _line, entry in entries)) > MAX_SERVICES:
+        raise ServicesFileError(
+            f"{_SETTING} {path} has weights that add up to {weight}, but the limit is {MAX_SERVICES}: lower them all."
         )
     names = ", ".join(f"{name} ({_line_list(lines)})" for name, lines in lines_by_ignored_part.items())
     warning = f"the run creates services with its own names and cannot send these parts of manifests: {names}."

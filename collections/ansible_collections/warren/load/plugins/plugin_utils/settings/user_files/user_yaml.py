@@ -23,6 +23,7 @@ from ...ansible_glue.ansible_compat import UnsupportedAnsibleError, decrypted
 VAULT = "$ANSIBLE_VAULT"
 LIMIT = untrusted.MEGABYTE
 MAX_DEPTH = 40
+_TOO_DEEP = f"this is nested more than {MAX_DEPTH} levels deep: correct the YAML."
 _CORE = "tag:yaml.org,2002:"
 _TEXT_TAGS = ("!", "!unsafe", f"{_CORE}str")
 _TYPE_TAGS = tuple(f"{_CORE}{name}" for name in ("int", "float", "bool", "null", "map", "seq", "merge"))
@@ -117,8 +118,9 @@ def match_keyword[Value](value: Value, keywords: Iterable[str]) -> str | Value:
 
 def match_keys(mapping: t.Any, keywords: Iterable[str]) -> None:
     """Respell the keys of a parsed mapping to match the letter case in ``keywords``. Raises YamlError on duplicates."""
+    words = {word.lower(): word for word in keywords}
     for key in list(mapping):
-        if (word := match_keyword(key, keywords)) != key:
+        if (word := words.get(key.lower(), key)) != key:
             if word in mapping:
                 raise _duplicate(mapping.name, word, mapping.lines[word], mapping.lines[key])
             mapping[word], mapping.lines[word] = mapping.pop(key), mapping.lines.pop(key)
@@ -134,6 +136,11 @@ def _start_line(event: yaml.Event) -> int:
 
 def _duplicate(name: str, key: str, *lines: int) -> YamlError:
     return _error(name, max(lines), f"{key} appears twice, first in line {min(lines)}: remove one.")
+
+
+def _depth_of(value: object) -> int:
+    children = value.values() if isinstance(value, dict) else value if isinstance(value, list) else ()
+    return max((1 + _depth_of(child) for child in children), default=0)
 
 
 def _undecryptable(error: Exception) -> str:
@@ -161,11 +168,11 @@ class _Builder:
         self, event: yaml.AliasEvent | yaml.ScalarEvent | yaml.CollectionStartEvent, depth: int, *, is_key: bool = False
     ) -> object:
         if isinstance(event, yaml.AliasEvent):
-            return self._alias(event)
+            return self._alias(event, depth)
         if event.tag and event.tag not in (*_TEXT_TAGS, *_TYPE_TAGS, "!vault"):
             raise self._error(event, f"the tag {event.tag} is not supported: remove it, or quote the value.")
         if depth > MAX_DEPTH:
-            raise self._error(event, f"this is nested more than {MAX_DEPTH} levels deep: correct the YAML.")
+            raise self._error(event, _TOO_DEEP)
         size_before = self._size
         self._anchors.pop(event.anchor or "", None)
         if isinstance(event, yaml.ScalarEvent):
@@ -178,7 +185,7 @@ class _Builder:
             self._anchors[event.anchor] = (value, self._size - size_before)
         return value
 
-    def _alias(self, event: yaml.AliasEvent) -> object:
+    def _alias(self, event: yaml.AliasEvent, depth: int) -> object:
         if event.anchor not in self._anchors:
             remedy = (
                 f"define &{event.anchor} earlier in the file, outside the list or mapping that uses it, or quote the "
@@ -190,6 +197,8 @@ class _Builder:
         if self._size > LIMIT:
             limit = untrusted.megabytes(LIMIT)
             raise self._error(event, f"with its aliases expanded, the file has more than {limit}: make it smaller.")
+        if depth + _depth_of(value) > MAX_DEPTH:
+            raise self._error(event, f"with its aliases expanded, {_TOO_DEEP}")
         return value
 
     def _scalar(self, event: yaml.ScalarEvent) -> object:

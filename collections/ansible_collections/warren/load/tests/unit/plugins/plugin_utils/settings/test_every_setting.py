@@ -72,7 +72,7 @@ def test_a_declaration_is_consistent(name: str) -> None:
     assert setting.scope in get_args(declarations.Scope)
     assert setting.unit in (declarations.UNITS if setting.type == "duration" else [""])
     assert not setting.choices or setting.type == "text"
-    assert setting.type in ("integer", "number", "duration") or (setting.minimum, setting.maximum) == (0, 1e9)
+    assert setting.type in ("integer", "number", "duration") or (setting.minimum, setting.maximum) == (0, 0)
     assert not re.search(r"Boolean|Integer|Number,|Duration in|One of|List,|Short name", setting.description)
     if setting.default is not None and setting.type != "list":
         assert setting.parse(setting.default) == setting.default
