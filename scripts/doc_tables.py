@@ -100,7 +100,7 @@ def size_limits() -> str:
         (most.MAX_CONTAINERS, "the containers of a load or of `capacity_max`, with the records that Warren keeps"),
         (most.MAX_REPLACED, "the services that churn replaces"),
         (most.MAX_CALLS, "the timed calls of all steps, a warm-up's calls, a fault's outage polls"),
-        (f"{most.MAX_RUN_DAYS} days", "the deadlines of all steps together"),
+        (f"{most.MAX_RUN_DAYS} days", "the deadlines of all steps together, `runs` times a duration from `-e`"),
     ):
         subjects.setdefault(str(amount), []).append(subject)
     order = sorted(subjects, key=lambda text: int(text) if text.isdigit() else math.inf)

@@ -104,21 +104,15 @@ def declared() -> str:
 
 
 def defaults() -> str:
-    """Return the defaults that modules need as constants, because a host cannot read the declarations."""
+    """Return the defaults and limits that modules need as constants, because a host cannot read the declarations."""
     lines = ""
     for name, setting in SETTINGS.items():
         if setting.plugin_options:
             value = setting.default if setting.type == "list" else setting.parse(setting.default)
             lines += f"{name.upper()} = {json.dumps(value) if isinstance(value, str) else value}\n"
-    docstring = '"""The defaults that modules share with the settings. `make format` writes this file."""'
-    return f"{LICENCE}{docstring}\n\n{lines}"
-
-
-def maximums() -> str:
-    """Return the limits of the numeric settings, which the modules' options share."""
-    lines = "".join(f'    "{name}": {each.maximum},\n' for name, each in SETTINGS.items() if each.type in NUMERIC)
-    docstring = '"""The limit of each numeric setting, in its unit. `make format` writes this file."""'
-    return f"{LICENCE}{docstring}\n\nMAXIMUM = {{\n{lines}}}\n"
+    maximums = "".join(f'    "{name}": {each.maximum},\n' for name, each in SETTINGS.items() if each.type in NUMERIC)
+    docstring = '"""The defaults and limits that modules share with the settings. `make format` writes this file."""'
+    return f"{LICENCE}{docstring}\n\n{lines}\nMAXIMUM = {{\n{maximums}}}\n"
 
 
 def plugins() -> dict[Path, str]:
@@ -144,7 +138,6 @@ def contents() -> dict[Path, str]:
         ARGUMENT_SPECS: argument_specs(),
         COLLECTION / "plugins/plugin_utils/settings/declared.py": declared(),
         COLLECTION / "plugins/module_utils/records/defaults.py": defaults(),
-        COLLECTION / "plugins/module_utils/records/maximums.py": maximums(),
     }
 
 

@@ -130,6 +130,8 @@ class ActionModule(ControllerAction):
         programs = given.programs
         playbook, variables = request.resolve_playbook(given.playbook, cluster)
         series = self._open_series(cluster, given, playbook, variables, task_vars)
+        typed = cluster_lookup.extra_var_settings(task_vars, self._templar, self._loader)
+        request.check_duration((given.runs or 1) * (len(programs) or 1), cluster, typed)
         display = SeriesDisplay(given.kind)
         load = str(variables.get("warren_load_scenario_file") or cluster["scenario_file"] or playbook)
         setup = self._derive_setup(cluster, programs, task_vars)

@@ -37,13 +37,21 @@ options:
 
 EXAMPLES = "\n# Internal.\n"
 
-from ..module_utils.generator.phases.arguments import ARRIVALS, FLAG
+from ..module_utils.generator.engine.arrivals import KINDS
+from ..module_utils.generator.phases.arguments import FLAG
 from ..module_utils.generator.phases.runner import run_phase
 from ..module_utils.generator.timing import sharing
 
 
 def main() -> None:
-    run_phase("share", sharing.run, sharing.Options, renews_claim=False, arrivals=ARRIVALS, watch_containers=FLAG)
+    run_phase(
+        "share",
+        sharing.run,
+        sharing.Options,
+        renews_claim=False,
+        arrivals={"choices": list(KINDS)},
+        watch_containers=FLAG,
+    )
 
 
 if __name__ == "__main__":

@@ -174,7 +174,6 @@ from ..module_utils.node.inspection import host
 from ..module_utils.node.processes import identity, warren_nodes
 from ..module_utils.node.processes.targets import Target, find_all
 from ..module_utils.node.system import addresses
-from ..module_utils.records import limits
 from ..module_utils.records.host_report import Membership, ProcessFacts, ProgramFacts
 from ..module_utils.text import untrusted
 
@@ -254,8 +253,6 @@ def _fingerprint(address: addresses.Address) -> str:
 def main() -> None:
     began = time.time()
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    if refusal := limits.option_error(module.params):
-        module.fail_json(msg=refusal)
     params = module.params
     processes, absent, unidentified = [], {}, []
     try:
@@ -269,7 +266,7 @@ def main() -> None:
             processes.append(_describe(target, pid, program))
             if params["_membership"]:
                 processes[-1]["_membership"] = _membership(pid)
-    except re.error as error:
+    except (re.error, OverflowError, RecursionError) as error:
         module.fail_json(msg=f"processes: match is not a regular expression: {error}.")
     # The limits of this login may not be Warren's. The generator does run under them.
     node_pids = [process["pid"] for process in processes if process["kind"] != "other"]

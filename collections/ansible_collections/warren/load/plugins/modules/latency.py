@@ -185,13 +185,21 @@ rpcs:
   version_added: 0.3.0
 """
 
+from ..module_utils.generator.engine.arrivals import KINDS
 from ..module_utils.generator.phases import latency
-from ..module_utils.generator.phases.arguments import ARRIVALS, FLAG
+from ..module_utils.generator.phases.arguments import FLAG
 from ..module_utils.generator.phases.runner import run_phase
 
 
 def main() -> None:
-    run_phase("latency", latency.run, latency.Options, changing=("probes",), arrivals=ARRIVALS, watch_containers=FLAG)
+    run_phase(
+        "latency",
+        latency.run,
+        latency.Options,
+        changing=("probes",),
+        arrivals={"choices": list(KINDS)},
+        watch_containers=FLAG,
+    )
 
 
 if __name__ == "__main__":

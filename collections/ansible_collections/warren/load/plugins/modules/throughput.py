@@ -151,8 +151,9 @@ rpcs:
   version_added: 0.3.0
 """
 
+from ..module_utils.generator.engine.arrivals import KINDS
 from ..module_utils.generator.phases import throughput
-from ..module_utils.generator.phases.arguments import ARRIVALS, FLAG
+from ..module_utils.generator.phases.arguments import FLAG
 from ..module_utils.generator.phases.runner import run_phase
 
 
@@ -162,7 +163,7 @@ def main() -> None:
         throughput.run,
         throughput.Options,
         changing=("probe_services",),
-        arrivals=ARRIVALS,
+        arrivals={"choices": list(KINDS)},
         watch_containers=FLAG,
     )
 

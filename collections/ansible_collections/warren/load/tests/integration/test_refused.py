@@ -92,8 +92,8 @@ def test_wrong_settings(sandbox: Sandbox) -> None:
         "There is no variable service: did you mean services?",
         "warren_load_scale is 'huge': choose one of small, medium, large, massive, custom.",
         "warren_load_tls is 'yes please': choose one of auto, plaintext, tls.",
-        "warren_load_services is 'x': it must be a whole number, 1 or more.",
-        "warren_load_replicas is '0': it must be a whole number, 1 or more.",
+        "warren_load_services is 'x': it must be a whole number, 1 to 100000.",
+        "warren_load_replicas is '0': it must be a whole number, 1 to 10000.",
         "warren_load_services_file /nowhere.yml is not a file on the controller: give a file with a list of services, "
         "such as - {image: docker.io/library/nginx:alpine, replicas: 3}.",
     ]

@@ -76,7 +76,7 @@ def test_code_for_hosts_imports_no_controller_code(graph):
     ("module", "most_files"),
     [
         ("_join_token", 64),
-        ("await_containers", 95),
+        ("await_containers", 96),
         ("cluster_info", 65),
         ("_containers", 25),
         ("evidence", 39),

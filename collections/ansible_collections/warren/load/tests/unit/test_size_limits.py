@@ -24,7 +24,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.plan import scenario_f
 from ansible_collections.warren.load.plugins.plugin_utils.results.results_error import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.run.begin import check as check_stage
 from ansible_collections.warren.load.plugins.plugin_utils.run.load import steps
-from ansible_collections.warren.load.plugins.plugin_utils.series.request import parse_runs
+from ansible_collections.warren.load.plugins.plugin_utils.series.request import check_duration, parse_runs
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import NUMERIC, SETTINGS
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 from ansible_collections.warren.load.tests.support.runs import Tasks, make_run
@@ -71,7 +71,7 @@ def cap_resources():
 def walk(folder):
     for name, setting in NUMBERS.items():
         assert setting.maximum > setting.minimum, f"{name} has no limit"
-        for value in (*HUGE, setting.maximum + 1):
+        for value in (*HUGE, setting.maximum + 1, *([] if setting.unit else [1e-320])):
             public = Public({f"warren_load_{name}": value})
             public.get(name)
             (sentence,) = public.errors
@@ -91,7 +91,7 @@ def walk(folder):
         for text, settings in ways:
             assert f"{name} is '{HUGE[0]}'" in refusal(folder, text, **settings), text
         # What the limit allows gets a plan or a sentence too.
-        for value in (setting.maximum, setting.minimum or 1e-6, 1e-320):
+        for value in (setting.maximum, setting.minimum or 1e-6):
             refusal(folder, scenario, **{name: value})
 
 
@@ -151,7 +151,10 @@ WEEK_OF_CALLS = f"""steps: [{LOAD}, {{phase: hold}},
         ("soak", {"scale": "large", "hold": "72h", "churn": 100}),
         ("soak", {"scale": "large", "hold": "7d", "churn": 10, "churn_purge": False, "repairs": "records"}),
         (WEEK_OF_CALLS, {"scale": "large", "hold": "7d", "churn": 10}),
-        *((name, {"scale": "massive", "managers": 1, "dialect": "containers"}) for name in scenario_files.built_in_names()),
+        *(
+            (name, {"scale": "massive", "managers": 1, "dialect": "containers"})
+            for name in scenario_files.built_in_names()
+        ),
     ],
 )
 def test_real_use_is_accepted(tmp_path, scenario, settings):
@@ -215,8 +218,13 @@ CREATE = {"managers": [{"name": "a", "api_address": "127.0.0.1:1"}], "run_id": "
         ("fault", {"dir": "work", "state": "queried", "lease": "inf"}, "lease is past its limit"),
         ("profile", {"dir": "work", "cpu_seconds": 1e9}, "cpu_seconds is past its limit of 3600"),
         ("sampler", {"dir": "work", "state": "stopped", "interval": 1e-9}, "interval is 1e-09: give at least"),
-        ("host_info", {"name": "a", "path": ".", "processes": [{"name": "a", "match": "a{99999999999}"}]}, "repeats too often"),
-        ("host_info", {"name": "a", "path": ".", "processes": [{"name": "a", "match": "(" * 5000}]}, "1000 characters"),
+        ("host_info", {"name": "a", "path": ".", "processes": [{"name": "a", "match": "a{99999999999}"}]}, "too large"),
+        (
+            "sampler",
+            {"dir": "work", "state": "stopped", "processes": [{"name": "a", "match": "(" * 5000}]},
+            "1000 char",
+        ),
+        ("profile", {"dir": "work", "processes": [{"name": "a", "match": "a{99999999999}"}]}, "repeats too often"),
     ],
 )
 def test_a_module_refuses_before_it_writes(tmp_path, monkeypatch, capsys, module, options, expected):
@@ -239,6 +247,16 @@ def test_runs_and_lima_options_have_limits(value):
         _sizes = lima_checks.WantedVm("a", "worker", {"cpus": value}).sizes
     with pytest.raises(limactl.LimactlError, match="lima_hosts_memory"):
         lima_checks.size(f"{value}GiB")
+
+
+def test_a_series_has_a_limit(tmp_path):
+    settings = make_run(tmp_path, "soak", hold="7d").settings
+    check_duration(14, settings, {"hold"})
+    check_duration(1000, settings, set())  # the inventory's hold may be meant for another playbook
+    with pytest.raises(
+        ResultsError, match="runs and warren_load_hold would make 105 days of runs, but the limit is 100"
+    ):
+        check_duration(15, settings, {"hold"})
 
 
 def test_a_deeply_nested_record_of_lima_is_unreadable():

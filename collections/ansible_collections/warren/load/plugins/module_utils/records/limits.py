@@ -13,7 +13,7 @@ import math
 import re
 from collections.abc import Iterator, Mapping
 
-from .maximums import MAXIMUM
+from .defaults import MAXIMUM
 
 DAY = 86400
 MAX_SERVICES = MAXIMUM["services"]
@@ -93,11 +93,11 @@ def _option_errors(options: Mapping[str, object]) -> Iterator[str]:
         yield from excess(f"{first} and {second}", numbers.get(first, 0) * numbers.get(second, 0), things, most)
     processes = options.get("processes")
     for process in processes if isinstance(processes, list) else ():
-        if problem := pattern_problem(str(process.get("match") or "")):
+        if problem := _pattern_problem(str(process.get("match") or "")):
             yield f"processes: match {problem}."
 
 
-def pattern_problem(pattern: str) -> str:
+def _pattern_problem(pattern: str) -> str:
     """Return a predicate and a remedy if a regular expression is too large to compile, or else ""."""
     if len(pattern) > MAX_EXPRESSION:
         return f"has more than {MAX_EXPRESSION} characters: shorten it"

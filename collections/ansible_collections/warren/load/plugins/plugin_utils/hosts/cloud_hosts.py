@@ -23,7 +23,6 @@ from ansible.module_utils.compat.version import LooseVersion
 
 from ..ansible_glue import shell
 from ..display.columns import clean
-from ..settings.values import truncated_text
 from . import host_facts, suitability
 from .aws import Aws
 from .hetzner import Hetzner
@@ -207,10 +206,8 @@ def _prices(public: Public) -> dict[str, float]:
             prices = {str(machine_type): float(price) for machine_type, price in setting.items()}
             if all(0 <= price <= MAX_PRICE for price in prices.values()):
                 return prices
-    public.errors.append(
-        f"warren_load_machine_prices is {truncated_text(setting)}: give the hourly price of each type, at most "
-        f"{MAX_PRICE}, such as {{c6i.large: 0.1}}."
-    )
+    remedy = f"give the hourly price of each type, at most {MAX_PRICE}, such as {{c6i.large: 0.1}}"
+    public.record_invalid("machine_prices", setting, remedy)
     return {}
 
 

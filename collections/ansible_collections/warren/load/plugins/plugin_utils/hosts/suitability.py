@@ -21,6 +21,7 @@ from ..plan.plan import HEAVY_NODE
 from ..report.command import GLOBAL_EXAMPLE
 from ..settings.cluster.topology import SCALES, SIMULATOR
 from ..settings.fixed_defects import fixed_defects
+from ..settings.load_plan import size_errors
 from ..settings.user_files import services_file
 from .expiry import EXPIRY_MARGIN_SECONDS, hours_needed
 from .host_facts import defaults_to_one_manager
@@ -92,7 +93,9 @@ def _services_by_kind(public: Public, read_services: t.Callable[[str], str]) -> 
         except services_file.ServicesFileError as error:
             public.errors.append(str(error))
     shares = Workload(kinds).shares(public.get("services", scale["services"]))
-    return [(kind, count) for kind, count in zip(kinds, shares, strict=True) if not kind.failing]
+    load = list(zip(kinds, shares, strict=True))
+    public.errors += size_errors(load, public.get("worker_hosts"), from_file=bool(path))
+    return [(kind, count) for kind, count in load if not kind.failing]
 
 
 def check(provider: Provider, facts: Facts, cluster_hosts: t.Sequence[Row], missing: t.Mapping[str, int]) -> Findings:

@@ -8,22 +8,25 @@ from __future__ import annotations
 
 import dataclasses
 import os
-from collections.abc import Iterable, Sequence
+import typing as t
+from collections.abc import Collection, Iterable, Sequence
 from pathlib import Path
 
 from ...module_utils.api.known_defects import MANAGER_JOIN
+from ...module_utils.records import limits
 from ...module_utils.text import untrusted
-from ...module_utils.text.units import truncate_list
+from ...module_utils.text.units import all_of, truncate_list
 from ..compare.changes import MIN_RUNS
 from ..deploy import program_sources
 from ..paths import COLLECTION
 from ..plan.scenario_files import built_in_names
 from ..results.results_error import ResultsError
-from ..settings.declarations import as_text
+from ..settings.declarations import PREFIX, as_text
 from ..settings.follow_up import follow_up
 from ..settings.model import RunningNode, Settings
 
 MAX_RUNS = 1000
+DURATIONS = ("hold", "settle", "latency_seconds", "capacity_budget")
 # The quick scenario is used for up to QUICK_SERVICES services. With more, its call rate would be too high.
 QUICK, QUICK_SERVICES = "quick", 50
 SIMULATOR = "simulator"
@@ -89,6 +92,15 @@ def parse_runs(value: object) -> int | None:
             f"runs is {untrusted.sanitise_text(text)[:40]!r}: give a whole number from {MIN_RUNS} to {MAX_RUNS}."
         )
     return int(float(text))
+
+
+def check_duration(runs: int, cluster: Settings, typed: Collection[str]) -> None:
+    """Raise ResultsError if ``runs`` runs would last too long by the settings from -e alone, which each run uses."""
+    seconds = {PREFIX + name: t.cast(float, cluster.get(name)) for name in DURATIONS if name in typed}
+    cause = all_of(["runs", *seconds])
+    days = runs * sum(seconds.values()) / limits.DAY
+    for error in limits.excess(cause, days, "days of runs", limits.MAX_RUN_DAYS, "lower one of them"):
+        raise ResultsError(error)
 
 
 def resolve_playbook(playbook: str, cluster: Settings) -> tuple[str, dict[str, object]]:

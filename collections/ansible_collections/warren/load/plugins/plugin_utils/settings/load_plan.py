@@ -50,7 +50,7 @@ def workload(cluster: ClusterTopology) -> WorkloadSettings:
     if cluster.wants_real and not public.get("image_archive"):
         public.errors += _sleep_image_errors([kind for kind, _count in used_kinds])
     from_file = bool(public.get("services_file"))
-    public.errors += _size_errors(used_kinds, nodes, from_file=from_file)
+    public.errors += size_errors(used_kinds, nodes, from_file=from_file)
     kind_rows: list[ServiceKind] = [
         {
             "services": count,
@@ -78,7 +78,7 @@ def workload(cluster: ClusterTopology) -> WorkloadSettings:
     }
 
 
-def _size_errors(kinds: list[tuple[Kind, int]], nodes: int, *, from_file: bool) -> list[str]:
+def size_errors(kinds: list[tuple[Kind, int]], nodes: int, *, from_file: bool) -> list[str]:
     """Return an error if Warren could not list the containers in one reply. ``kinds`` has (kind, services)."""
     cause = f"{PREFIX}services and {PREFIX}{'services_file' if from_file else 'replicas'}"
     counts = [(kind, services * kind.containers(nodes)) for kind, services in kinds]
@@ -126,8 +126,8 @@ def _kinds(cluster: ClusterTopology) -> list[Kind]:
 
 def deadlines(public: Public, services: int, containers: int, rate: float) -> DeadlineSettings:
     """Return the phases' deadlines. The defaults are generous, because a deadline only prevents a hang."""
-    if rate:
-        cause, days = f"{PREFIX}services and {PREFIX}create_rate", services / rate / limits.DAY
+    if given_rate := public.get("create_rate"):
+        cause, days = f"{PREFIX}services and {PREFIX}create_rate", services / given_rate / limits.DAY
         public.errors += limits.excess(cause, days, "days of creates", _days("create_deadline"), "raise the rate")
     return {
         "create_deadline": public.get("create_deadline", 120.0 + max(2.0, 1 / rate if rate else 0.0) * services),

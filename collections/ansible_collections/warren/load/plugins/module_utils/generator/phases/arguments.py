@@ -12,8 +12,6 @@ from collections.abc import Mapping
 from ...api.channel import MODES
 from ...records import defaults, limits
 from ...text import untrusted
-from ..engine.arrivals import KINDS
-from ..workload import Kind, Workload
 
 if t.TYPE_CHECKING:
     from _typeshed import DataclassInstance
@@ -22,7 +20,6 @@ Arguments = dict[str, dict[str, object]]
 PATH: dict[str, object] = {"type": "path"}
 NO_LOG: dict[str, object] = {"no_log": True}
 FLAG: dict[str, object] = {"type": "bool", "default": False}
-ARRIVALS: dict[str, object] = {"choices": list(KINDS)}
 CONNECTION: Arguments = {
     "managers": {
         "type": "list",
@@ -72,17 +69,19 @@ def limit_error(options: Mapping[str, object]) -> str:
 
 def _kinds_errors(options: Mapping[str, t.Any]) -> list[str]:
     try:
-        kinds = [Kind(**kind) for kind in untrusted.load_json(options.get("kinds") or "[]", "kinds")]
-        weight = sum(max(0, kind.weight) for kind in kinds)
-        if not weight <= limits.MAX_SERVICES:
+        kinds = untrusted.load_json(options.get("kinds") or "[]", "kinds")
+        sizes = [(max(0, kind.get("weight", 1)), kind["replicas"]) for kind in kinds]
+        total_weight = sum(weight for weight, _replicas in sizes)
+        if not total_weight <= limits.MAX_SERVICES:
             return [f"kinds: the weights add up to more than {limits.MAX_SERVICES}: lower them all."]
-        if error := limits.option_error({"replicas": max((kind.replicas for kind in kinds), default=0)}):
+        if error := limits.option_error({"replicas": max((replicas for _weight, replicas in sizes), default=0)}):
             return [f"kinds: {error}"]
-        shares = Workload(kinds).shares(options["services"]) if weight and "services" in options else ()
-        containers = sum(count * kind.replicas for kind, count in zip(kinds, shares, strict=False))
+        # Only whole turns through the kinds count, so that no load is refused that the controller has accepted.
+        turns = options.get("services", 0) // max(1, total_weight)
+        containers = turns * sum(weight * replicas for weight, replicas in sizes)
     except untrusted.TooLarge as too_deep:
         return [str(too_deep)]
-    except (TypeError, ValueError):
+    except (TypeError, ValueError, KeyError, AttributeError):
         return []  # workload() says what is wrong with their form
     return limits.excess("services and kinds", containers, "containers", limits.MAX_CONTAINERS)
 

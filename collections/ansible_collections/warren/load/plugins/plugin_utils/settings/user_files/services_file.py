@@ -18,8 +18,8 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ....module_utils.api.images import image_name_error
 from ....module_utils.generator.workload import GLOBAL, REPLICATED, Kind, Workload
+from ....module_utils.records.defaults import MAXIMUM
 from ....module_utils.records.limits import MAX_SERVICES
-from ....module_utils.records.maximums import MAXIMUM
 from ....module_utils.text import untrusted
 from ....module_utils.text.spelling import correction
 from . import user_yaml

@@ -40,9 +40,12 @@ def test_the_mark_is_the_clusters_name_else_the_inventorys_place() -> None:
     [
         ({"warren_load_provider": ""}, "This inventory has no warren_load_provider, so its hosts cannot be created"),
         ({"warren_load_provider": "azure"}, "warren_load_provider is 'azure', so its hosts cannot be created"),
-        ({"managers": 0}, "warren_load_manager_hosts is '0': it must be a whole number, 1 or more"),
-        ({"warren_load_netns_latency": "slow"}, "warren_load_netns_latency is 'slow': give a time from 0 to 30 years"),
-        ({"workers": "many"}, "warren_load_worker_hosts is 'many': it must be a whole number, 0 or more."),
+        ({"managers": 0}, "warren_load_manager_hosts is '0': it must be a whole number, 1 to 100."),
+        (
+            {"warren_load_netns_latency": "slow"},
+            "warren_load_netns_latency is 'slow': give a time from 0 to 60000 milli",
+        ),
+        ({"workers": "many"}, "warren_load_worker_hosts is 'many': it must be a whole number, 0 to 1000."),
     ],
 )
 def test_wrong_settings_are_a_sentence(values: dict[str, Any], sentence: str) -> None:

@@ -48,7 +48,7 @@ def test_a_wrong_value_is_one_sentence_that_names_it(name: str, value: Any) -> N
 
 def test_a_number_that_is_too_large_is_told_so() -> None:
     assert facts({"warren_load_create_rate": "1e9"})["errors"] == [
-        "warren_load_create_rate is '1e9': it must be a number, less than 1000000000."
+        "warren_load_create_rate is '1e9': it must be a number, 0 to 100000."
     ]
 
 

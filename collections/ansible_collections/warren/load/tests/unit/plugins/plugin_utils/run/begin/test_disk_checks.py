@@ -84,11 +84,11 @@ def test_a_disk_that_takes_no_more_files(check, disk, monkeypatch, tmp_path):
 
 
 def test_a_load_that_is_held_for_longer_than_the_disk_lasts(check, disk):
-    held = {"hold": 9999 * 86400.0, "churn": 100.0, "churn_interval": 1.0}
-    disk(10_000)
+    held = {"hold": 30 * 86400.0, "churn": 100.0, "churn_interval": 30.0}
+    disk(2000)
     assert not check().get("failed")
     told, _of_state_dir = check("soak", **held)["msg"].splitlines()
-    assert "a load that is held for 239976:00:00 may need" in told
+    assert "a load that is held for 720:00:00 may need" in told
     assert "shorten warren_load_hold" in told
 
 
