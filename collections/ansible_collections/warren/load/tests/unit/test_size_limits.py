@@ -118,7 +118,7 @@ def repeated(times, *written):
         ("load", {"image": "x" * 5000}, "warren_load_image", "4096"),
         ("load", {"defects": "list-threads=1e9"}, "warren_load_defects", "100000"),
         ("load", {"defects": "slow-list=nan"}, "warren_load_defects", "100000"),
-        ("soak", {"scale": "large", "hold": "7d", "churn": 50, "churn_interval": 1}, "warren_load_churn", "5000000"),
+        ("soak", {"scale": "large", "hold": "7d", "churn": 50, "churn_interval": 1}, "warren_load_churn", "4500000"),
         ("soak", {"scale": "large", "hold": "3d", "churn": 10, "churn_purge": False}, "churn_purge", "250000"),
         ("leak-detection", {"scale": "massive", "rounds": 100}, "rounds", "250000"),
         ("scale", {"services": 1000, "scale_to": 10_000}, "scale_to", "250000"),
@@ -130,7 +130,7 @@ def repeated(times, *written):
         (repeated(3, "{phase: create, with: {services: 50000, replicas: 1}}"), {}, "services", "100000"),
         (repeated(12, "{phase: scale}"), {}, "scale_to", "250000"),
         (repeated(200, "{phase: hold}"), {"hold": "1d"}, "repeat", "100"),
-        (repeated(9, "{phase: hold}"), {"scale": "large", "hold": "7d", "churn": 10}, "churn", "5000000"),
+        (repeated(9, "{phase: hold}"), {"scale": "large", "hold": "7d", "churn": 10}, "churn", "4500000"),
         (repeated(9, "{phase: latency}"), {"latency_calls": 9 * 10**6, "latency_rate": 500}, "repeat", "50000000"),
     ],
 )
