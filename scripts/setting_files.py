@@ -1,4 +1,4 @@
-"""Writes the files that follow from roles/cluster/files/settings.yml: the argument spec, types and defaults.
+"""Writes the files that follow from roles/cluster/files/settings.yml: the argument spec, types, defaults and limits.
 
 `make format` runs this. test_setting_files.py fails while a file is out of date.
 """
@@ -18,7 +18,7 @@ sys.path.insert(0, str(ROOT / "collections"))
 
 from ansible_collections.warren.load.plugins.plugin_utils.settings import model
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import (
-    NUMBER_LIMIT,
+    NUMERIC,
     PREFIX,
     SETTINGS,
     Setting,
@@ -48,7 +48,7 @@ NAME_TYPES = {
 
 def values_sentence(setting: Setting) -> str:
     """Return the sentence that says which values a setting takes, or "" if it takes any text."""
-    upper = "or more" if setting.maximum == NUMBER_LIMIT else f"to {setting.maximum}"
+    upper = f"to {setting.maximum}"
     choices = ", ".join(f"V({choice})" for choice in setting.choices)
     return {
         "text": f"One of {choices}." if choices else "",
@@ -104,14 +104,15 @@ def declared() -> str:
 
 
 def defaults() -> str:
-    """Return the defaults that modules need as constants, because a host cannot read the declarations."""
+    """Return the defaults and limits that modules need as constants, because a host cannot read the declarations."""
     lines = ""
     for name, setting in SETTINGS.items():
         if setting.plugin_options:
             value = setting.default if setting.type == "list" else setting.parse(setting.default)
             lines += f"{name.upper()} = {json.dumps(value) if isinstance(value, str) else value}\n"
-    docstring = '"""The defaults that modules share with the settings. `make format` writes this file."""'
-    return f"{LICENCE}{docstring}\n\n{lines}"
+    maximums = "".join(f'    "{name}": {each.maximum},\n' for name, each in SETTINGS.items() if each.type in NUMERIC)
+    docstring = '"""The defaults and limits that modules share with the settings. `make format` writes this file."""'
+    return f"{LICENCE}{docstring}\n\n{lines}\nMAXIMUM = {{\n{maximums}}}\n"
 
 
 def plugins() -> dict[Path, str]:

@@ -266,7 +266,7 @@ def main() -> None:
             processes.append(_describe(target, pid, program))
             if params["_membership"]:
                 processes[-1]["_membership"] = _membership(pid)
-    except re.error as error:
+    except (re.error, OverflowError, RecursionError) as error:
         module.fail_json(msg=f"processes: match is not a regular expression: {error}.")
     # The limits of this login may not be Warren's. The generator does run under them.
     node_pids = [process["pid"] for process in processes if process["kind"] != "other"]
