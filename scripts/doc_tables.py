@@ -98,6 +98,7 @@ def size_limits() -> str:
         (MAX_CHARACTERS, "the characters of a text"),
         (most.MAX_SERVICES, "the services of all steps"),
         (most.MAX_CONTAINERS, "the containers of a load or of `capacity_max`, with the records that Warren keeps"),
+        (most.MAX_SHARE, "the timed calls of one step on each of several generators"),
         (most.MAX_REPLACED, "the services that churn replaces"),
         (most.MAX_CALLS, "the timed calls of all steps, a warm-up's calls, a fault's outage polls"),
         (f"{most.MAX_RUN_DAYS} days", "the deadlines of all steps together, `runs` times a duration from `-e`"),

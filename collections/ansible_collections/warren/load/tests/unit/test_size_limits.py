@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import lima_checks, lima_records, limactl
 from ansible_collections.warren.load.plugins.plugin_utils.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.phases import PHASES, PUBLIC_PHASES, phase_of
-from ansible_collections.warren.load.plugins.plugin_utils.plan import scenario_files
+from ansible_collections.warren.load.plugins.plugin_utils.plan import scenario_files, totals
 from ansible_collections.warren.load.plugins.plugin_utils.results.results_error import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.run.begin import check as check_stage
 from ansible_collections.warren.load.plugins.plugin_utils.run.load import steps
@@ -138,6 +138,12 @@ def test_a_product_has_a_limit(tmp_path, scenario, settings, option, limit):
     (sentence,) = refusal(tmp_path, scenario, **settings).splitlines()
     assert option in sentence
     assert limit in sentence.replace(":", " ").replace(".", " ").split()
+
+
+@pytest.mark.parametrize(("generators", "is_refused"), [(1, False), (2, True), (3, False)])
+def test_a_generator_s_share_of_the_calls_has_a_limit(tmp_path, generators, is_refused):
+    schedule = make_run(tmp_path, "load", latency_calls=9_000_000, latency_rate=1000).schedule
+    assert ("limit is 4000000" in totals.excess_error(schedule, generators)) == is_refused
 
 
 WEEK_OF_CALLS = f"""steps: [{LOAD}, {{phase: hold}},

@@ -20,6 +20,7 @@ MAX_SERVICES = MAXIMUM["services"]
 MAX_CALLS = MAXIMUM["latency_calls"]
 MAX_CONTAINERS = 250_000  # the smallest records of this many fill the largest reply
 MAX_REPLACED = 4_500_000  # the services that churn replaces in a run; at 880 bytes each, the journal stays below 4 GB
+MAX_SHARE = 4_000_000  # the calls of one of several generators in a step, which fit shares.MAX_PART_BYTES
 MAX_WORKER_PROCESSES = 500  # the workers of a sandbox in which each is a process
 MAX_RUN_DAYS = 100
 MAX_OPTION_DAYS = 365  # above MAX_RUN_DAYS, since samplers and claims outlast the steps

@@ -9,10 +9,12 @@ from ...module_utils.records import limits
 from .schedule import Schedule
 
 
-def excess_error(schedule: Schedule) -> str:
+def excess_error(schedule: Schedule, generators: int) -> str:
     """Return a sentence about the first total that is past its limit, or "" if none is."""
     demand, run = schedule.demand, schedule.run
     keeps_records = RECORDS.id not in (*run["fixed"], *run["repairs"])
+    shared = schedule.distributed_steps if generators > 1 else []
+    shared_calls = max((schedule.options(schedule.step(key))["latency_calls"] for key in shared), default=0)
     totals = (
         (demand.services, "services", limits.MAX_SERVICES, "lower services, or create them less often"),
         (demand.containers, "containers", limits.MAX_CONTAINERS, "lower services, replicas or scale_to"),
@@ -24,6 +26,12 @@ def excess_error(schedule: Schedule) -> str:
         ),
         (demand.replaced, "replacements", limits.MAX_REPLACED, "lower hold, churn or repeat"),
         (demand.calls, "timed calls", limits.MAX_CALLS, "lower latency_calls, latency_rate, latency_seconds or repeat"),
+        (
+            shared_calls / generators,
+            "calls on one generator",
+            limits.MAX_SHARE,
+            "lower latency_calls, or add generators",
+        ),
         (demand.polls, "outage polls", limits.MAX_CALLS, "lower probe_rate, fault_after or await_deadline"),
         (
             schedule.max_seconds / limits.DAY,

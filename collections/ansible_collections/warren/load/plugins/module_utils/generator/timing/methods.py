@@ -44,7 +44,7 @@ def parse_mix(words: Iterable[str]) -> Mix:
             raise ValueError(f"{name} is named twice")
         if weight and not (weight.isascii() and weight.isdigit() and 0 < int(weight) <= 1_000_000):
             raise ValueError(
-                f"{word.strip()!r} must end in a weight that is a whole number of 1 or more, such as {name}:8"
+                f"{word.strip()!r} must end in a weight that is a whole number from 1 to 1000000, such as {name}:8"
             )
         mix[name] = int(weight or 1)
     if not mix:

@@ -58,7 +58,7 @@ def check(run: Run, host: StageHost) -> None:
             "groups": record["groups"],
         }
         _check_unused_input(run, scenario, host)
-        if excess := totals.excess_error(run.schedule):
+        if excess := totals.excess_error(run.schedule, len(run.settings["generators"])):
             raise StageError(excess)
         if errors := [*disk_errors(run), *_objectives_file_errors(run)]:
             raise StageError("\n".join(errors))
