@@ -15,6 +15,7 @@ from collections.abc import Sequence
 
 from . import events as ev
 from . import journal
+from .digest import digest_of
 from .figures import Moment, Whole
 from .record import ABSENT, Record
 from .run_names import is_run_id, run_id_of_failing
@@ -61,8 +62,11 @@ class ContainerRecorder:
     def __init__(self, reporter: Journaling, into: journal.Journal | None = None) -> None:
         self._phase = reporter.phase
         self._journal = into or reporter.journal
-        polls = (event for event in journal.read(self._journal.path) if isinstance(event, ev.ContainersSeen))
-        self._known_ids = {container_id for poll in polls for ids in poll.of.values() for container_id in ids}
+        self._known_ids = set(digest_of(self._journal).nodes)
+
+    def forget(self, ids: Iterable[str]) -> None:
+        """Forget containers that went long ago. One that returns is journaled again, which readers allow for."""
+        self._known_ids.difference_update(ids)
 
     def take(self, records: Iterable[ContainerRecord], at: float | None = None) -> None:
         """Write the ids of newly seen containers to the journal. ``at`` is the Unix time of the poll (default: now)."""

@@ -13,7 +13,7 @@ import typing as t
 from pathlib import Path
 
 from .events import BY_TAG, CREATING_PHASES, Begins, Event, LoadBegins
-from .journal_migration import Line, migrate
+from .journal_migration import Line, Progress, migrate
 from .shapes import Damaged, load
 
 if t.TYPE_CHECKING:
@@ -96,6 +96,28 @@ def read(path: str | os.PathLike[str], damaged: Callable[[str], None] | None = N
     return intact(migrate(_parse(Path(path), damaged)), damaged)
 
 
+class Tail:
+    """Reads a journal that is still being written."""
+
+    def __init__(self, path: Path) -> None:
+        self._path = path
+        self._offset = 0
+        self._progress = Progress()
+
+    def read(self) -> Iterator[Event]:
+        """Yield the intact events that no earlier call has yielded."""
+        return intact(migrate(self._lines(), self._progress))
+
+    def _lines(self) -> Iterator[Line]:
+        for text in _texts(self._path, self._offset):
+            line = _decode(text)
+            if line is None and not text.endswith(b"\n"):
+                return  # another step is writing it
+            self._offset += len(text)
+            if line is not None:
+                yield line
+
+
 def intact(lines: Iterable[Line], damaged: Callable[[str], None] | None = None) -> Iterator[Event]:
     """Yield the lines that have the fields of their event, and tell ``damaged`` what is wrong with each other one."""
     for line in lines:
@@ -117,19 +139,26 @@ def _event_of(line: Line) -> Event:
 
 
 def _parse(path: Path, unreadable: Callable[[str], None] | None) -> Iterator[Line]:
-    if not path.exists():
-        return
-    decode = json.JSONDecoder(parse_int=_parse_int).decode
-    with path.open("rb") as file:
-        for line in file:
-            try:
-                event = decode(line.decode())
-            except (ValueError, OverflowError, RecursionError):
-                event = None
-            if isinstance(event, dict):
-                yield event
-            elif unreadable is not None and line.strip():
-                unreadable(line.decode(errors="replace"))
+    for text in _texts(path):
+        if (line := _decode(text)) is not None:
+            yield line
+        elif unreadable is not None and text.strip():
+            unreadable(text.decode(errors="replace"))
+
+
+def _texts(path: Path, offset: int = 0) -> Iterator[bytes]:
+    if path.exists():
+        with path.open("rb") as file:
+            file.seek(offset)
+            yield from file
+
+
+def _decode(text: bytes) -> Line | None:
+    try:
+        line = _DECODER.decode(text.decode())
+    except (ValueError, OverflowError, RecursionError):
+        return None
+    return line if isinstance(line, dict) else None
 
 
 def _parse_int(digits: str) -> int:
@@ -137,3 +166,6 @@ def _parse_int(digits: str) -> int:
     number = int(digits)
     float(number)
     return number
+
+
+_DECODER = json.JSONDecoder(parse_int=_parse_int)

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import json
 import typing as t
 
@@ -18,20 +19,27 @@ if t.TYPE_CHECKING:
 Line = dict[str, object]  # as JSON gives it
 
 
-def migrate(events: Iterable[Line]) -> Iterator[Line]:
+@dataclasses.dataclass
+class Progress:
+    """What the migration of later events needs to know of the earlier ones."""
+
+    rounds: int = 0
+    unanswered: set[str] = dataclasses.field(default_factory=set)
+
+
+def migrate(events: Iterable[Line], progress: Progress | None = None) -> Iterator[Line]:
     """Yield a journal's events in today's shape. A damaged event stays damaged, for the reader to count.
 
     A journal has no version, and a resumed run's may be from two releases, so each rule tests an event's keys.
     """
-    rounds = 0
-    unanswered: set[str] = set()
+    progress = progress or Progress()
     for event in events:
         kind = event.get("event")
         if kind in (Begins.TAG, Ended.TAG):
-            rounds += (kind, event.get("phase")) == (Begins.TAG, "create")
-            yield _without_values(_with_step(event, rounds))
+            progress.rounds += (kind, event.get("phase")) == (Begins.TAG, "create")
+            yield _without_values(_with_step(event, progress.rounds))
         elif kind == "canary":
-            yield from _canary_write(event, unanswered)
+            yield from _canary_write(event, progress.unanswered)
         elif kind == "rollout" and not event.get("writes_follow"):
             yield event | {"writes_follow": True}
             yield from _rollout_writes(event)

@@ -207,10 +207,10 @@ def _is_edited(service: ServiceRecord) -> bool:
 
 
 def _check_container_specs(
-    containers: Iterable[ContainerRecord], services: Iterable[ServiceRecord], reporter: Reporter
+    containers: Collection[ContainerRecord], services: Iterable[ServiceRecord], reporter: Reporter
 ) -> None:
     """Record a wrong reply if a container that should run lacks something that it inherits from its service."""
-    ledger = Ledger.read(reporter.journal.path)
+    ledger = Ledger.of(reporter.journal, (container.service_id for container in containers))
     services_by_id = {service.id: service for service in services}
     services_by_name = {service.name: service for service in services_by_id.values()}
     for container in containers:

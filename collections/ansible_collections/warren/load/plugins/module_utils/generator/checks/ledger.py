@@ -12,20 +12,19 @@ import math
 import typing as t
 
 from ...records import events as ev
-from ...records import journal
+from ...records.digest import MAX_DISORDER, digest_of
 from ...records.run_names import index_of
 from ..workload import GLOBAL, REPLICATED, Kind, Workload
 from .writes import ACKNOWLEDGED, AMBIGUOUS, CREATE, DELETE, REFUSED, UPDATE, Write, WrittenService
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterable
-    from pathlib import Path
 
+    from ...records.journal import Journal
     from .fields import Fields
 
 USER_TASKS_PHASE = "tasks"  # the phase name that the journal records for a step that runs the user's own Ansible tasks
 FAULT_PHASES = ("fault_target", "recovery")
-MAX_DISORDER = 1.0  # if an event is this many seconds older than the one before it, the clock was set back
 _ANY_EDIT: Fields = dict.fromkeys(("replicas", "image", "env"))
 
 
@@ -52,8 +51,9 @@ class Ledger:
             self._add(self.services, Write(UPDATE, _ANY_EDIT, began))
 
     @classmethod
-    def read(cls, path: Path) -> Ledger:
-        return cls(journal.read(path))
+    def of(cls, journal: Journal, shown: Iterable[str] = ()) -> Ledger:
+        """Return the ledger of a running step. It lacks the services that are long gone, unless they are ``shown``."""
+        return cls(digest_of(journal, shown).events)
 
     def ids_of(self, is_wanted: Callable[[Kind], bool]) -> set[str]:
         """Return the ids of the services of certain kinds."""

@@ -51,7 +51,7 @@ async def record_lost_writes(
     ``listed_ids`` holds the service ids from a list requested at Unix time ``listed_at``. Writes that had not completed
     by then are ignored.
     """
-    services = Ledger.read(reporter.journal.path).services.values()
+    services = Ledger.of(reporter.journal, listed_ids).services.values()
     absent = [service for service in services if service.id not in listed_ids and service.create.applied < listed_at]
     suspects: dict[type[LostWrites], list[WrittenService]] = {
         LostCreates: [service for service in absent if service.must_exist],
@@ -69,7 +69,7 @@ async def record_lost_writes(
         reporter.retries[str(error)] += 1
     if confirmed[LostCreates]:
         # Reread the journal, because a concurrent step may have deleted a missing service in the meantime.
-        current = Ledger.read(reporter.journal.path).services
+        current = Ledger.of(reporter.journal).services
         confirmed[LostCreates] = {
             service_id: name
             for service_id, name in confirmed[LostCreates].items()

@@ -154,7 +154,7 @@ class ReplyChecks(ReplyTally):
         """
         if any(reply.method == "ListServices" for reply in recording.replies.kept):
             await lost_writes.check_leader(self._cluster, self._reporter)
-        ledger = Ledger.read(self._reporter.journal.path)
+        ledger = Ledger.of(self._reporter.journal, _services_in(recording.replies.kept))
         recording.clock_error += self._reporter.journal.clock_step()  # the calls are timed by the monotonic clock
         managers = self._cluster.managers.keys()
         # A single manager cannot lag, so ignore faults on it.
@@ -183,6 +183,21 @@ class ReplyChecks(ReplyTally):
             return 0.0
         # A manager that lost its leadership was stalled or partitioned, so it may be arbitrarily far behind.
         return math.inf if self._was_leader else FOLLOWER_LAG
+
+
+def _services_in(replies: Sequence[StoredReply]) -> Iterator[str]:
+    """Yield the ids and names of the services that replies mention."""
+    for reply in replies:
+        try:
+            content = decode_reply(reply.method, reply.data)
+        except WarrenError:
+            continue  # _find_defects() reports it
+        if reply.method == "ListContainers":
+            yield from (container.service_id for container in content.containers)
+        elif reply.method == "ListServices":
+            yield from (key for service in content.services for key in (service.id, service.name))
+        elif reply.method in ("GetService", "UpdateService"):
+            yield from (content.service.id, content.service.name)
 
 
 class _CallTimes:

@@ -53,7 +53,7 @@ class Baseline:
             current_by_id = {service.id: service for service in await Retries(reporter)(leader.services)}
         except WarrenError:
             return
-        known = Ledger.read(reporter.journal.path).services
+        known = Ledger.of(reporter.journal).services
         altered, gone = {}, []
         values: dict[str, list[FieldDifference]] = {}
         for old in self._services:

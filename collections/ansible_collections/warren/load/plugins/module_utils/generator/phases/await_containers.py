@@ -14,8 +14,9 @@ import typing as t
 from collections import Counter, defaultdict
 
 from ...api.errors import WarrenError
-from ...records import defaults, journal
+from ...records import defaults
 from ...records.container_ids import ServiceLogs
+from ...records.digest import digest_of
 from ...records.events import Capped, Created, CreateSent, Event, WorkersReady
 from ...records.figures import Spread
 from ...records.measurements.services import AwaitResult, IgnoredReports, Scheduler, TimelineRow, is_multiplied
@@ -492,14 +493,14 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> AwaitRe
 async def _read_initial_state(cluster: Cluster, options: Options, reporter: Reporter) -> _InitialState:
     """Journal any lost writes, and find the services to wait for. Raise ValueError if the run has none."""
     observer, retries = Observer(cluster), Retries(reporter)
-    events = list(journal.read(reporter.journal.path))
+    events = digest_of(reporter.journal).events
     awaited = _Services(events, options)
-    logs = ServiceLogs(events).by_id.values()
-    rollout_sizes = {log.id: log.rollouts[-1].replicas for log in logs if log.ids and log.rollouts}
+    logs, with_containers = ServiceLogs(events).by_id.values(), digest_of(reporter.journal).services_with_containers()
+    rollout_sizes = {log.id: log.rollouts[-1].replicas for log in logs if log.id in with_containers and log.rollouts}
     listed_at = time.time()
     services = await retries(observer.services)
     await lost_writes.record_lost_writes(cluster, reporter, {service.id for service in services}, listed_at)
-    events = list(journal.read(reporter.journal.path))
+    events = digest_of(reporter.journal).events
     awaited.drop(lost_writes.lost_creates(events).values(), Ledger(events).deleted())
     awaited.add_listed(services, rollout_sizes)
     if not (awaited.sizes or options.expected or awaited.lost):

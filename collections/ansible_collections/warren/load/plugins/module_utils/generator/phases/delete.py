@@ -51,7 +51,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> DeleteR
         changes.take(watched_records(await leader.containers(), options.run_id), time.time())
 
     services = [service for service in await retries(leader.services) if run_id_of(service.name) == options.run_id]
-    temporary_ids = Ledger.read(reporter.journal.path).ids_of(lambda kind: kind.temporary)
+    temporary_ids = Ledger.of(reporter.journal).ids_of(lambda kind: kind.temporary)
     ids = [service.id for service in services if service.id in temporary_ids]
     if not ids:
         raise ValueError("the cluster lists no temporary service of the run, so there is nothing to delete")

@@ -14,7 +14,7 @@ from collections import Counter
 
 from ...api.client import decode_reply
 from ...api.errors import WarrenError
-from ...records import journal
+from ...records.digest import digest_of
 from ...records.events import Event, Polled
 from ...records.run_names import run_id_of
 from ..polling.observing import Observer, is_running
@@ -73,7 +73,7 @@ class Poller:
         self._run_id = run_id
         self._reporter = reporter
         self._observer = Observer(cluster)
-        self._journaled_ids = set(from_journal(journal.read(reporter.journal.path), lambda _name: True).running_at)
+        self._journaled_ids = set(from_journal(digest_of(reporter.journal).events, lambda _name: True).running_at)
         self._running = Counter[str]()  # number of running containers, by service name
 
     @property

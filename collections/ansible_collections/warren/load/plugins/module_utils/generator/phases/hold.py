@@ -435,8 +435,8 @@ class _Hold:
         """Return the ``churn`` measurements, or None if churn is off."""
         if not self._options.churn:
             return None
-        fates = [*self.fates.elements(), *map(self._fate, self.orphans)]
-        records_left = sum(fate in (UNTOUCHED, MARKED) for fate in fates)
+        fates = self.fates + collections.Counter(map(self._fate, self.orphans))
+        records_left = fates[UNTOUCHED] + fates[MARKED]
         return Churn(
             percent=self._options.churn,
             interval=self._options.churn_interval,

@@ -13,6 +13,7 @@ from __future__ import annotations
 import typing as t
 
 from ...api.worker_limits import PURGE_MARK
+from ...records.digest import RECENT_RECORDS
 from ...records.run_names import run_id_of_trial
 
 if t.TYPE_CHECKING:
@@ -55,7 +56,8 @@ class ConfirmedList:
         self._staying: set[str] = set()
         self.omitted: set[str] = set()  # ids that one reply omitted, although an earlier and a later reply listed them
         self.revived: set[str] = set()  # the same for retired items
-        self._retired_and_gone: set[str] = set()
+        self._retired_and_gone: dict[str, None] = {}  # oldest first
+        self._most_items = 0
 
     async def read(self, fetch: Callable[[], Awaitable[list[_Item]]]) -> list[_Item]:
         """Fetch the list. If it may be incomplete, refetch it until two non-empty replies agree.
@@ -66,7 +68,7 @@ class ConfirmedList:
         by_id = {item.id: item for item in items}
         ids = set(by_id)
         absent_ids = self._staying - ids
-        retired_and_gone = self._retired_and_gone | ((self._ids or set()) - self._staying - ids)
+        retired_and_gone = self._retired_and_gone | dict.fromkeys((self._ids or set()) - self._staying - ids)
         if self._needs_confirming(ids):
             for _read in range(MAX_READS - 1):
                 reread = {item.id: item for item in await fetch()}
@@ -77,8 +79,11 @@ class ConfirmedList:
             items, ids = list(by_id.values()), set(by_id)
         self._ids, self._staying = ids, {item_id for item_id, item in by_id.items() if must_stay(item)}
         self.omitted = absent_ids & self._staying
-        self.revived = {item_id for item_id in retired_and_gone & ids if is_revivable(by_id[item_id])}
-        self._retired_and_gone = retired_and_gone - ids
+        self.revived = {item_id for item_id in retired_and_gone.keys() & ids if is_revivable(by_id[item_id])}
+        self._most_items = max(self._most_items, len(ids))
+        # Only a heartbeat that was in flight restores a record, so those that went long ago stay gone.
+        still_gone = [item_id for item_id in retired_and_gone if item_id not in ids]
+        self._retired_and_gone = dict.fromkeys(still_gone[-self._most_items - RECENT_RECORDS :])
         return items
 
     def _needs_confirming(self, ids: set[str]) -> bool:

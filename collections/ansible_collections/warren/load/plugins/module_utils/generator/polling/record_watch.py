@@ -13,6 +13,8 @@ import asyncio
 import contextlib
 import functools
 import math
+import operator
+import sys
 import time
 import typing as t
 from collections import Counter
@@ -25,13 +27,14 @@ from ...api.timers import HEARTBEAT
 from ...records import events as ev
 from ...records import journal
 from ...records.audit import PollingCost
-from ...records.container_ids import ContainerRecorder, nodes_of, service_histories
+from ...records.container_ids import ContainerRecorder
+from ...records.digest import RECENT_RECORDS, digest_of
 from ...records.run_containers import ContainerTimes
 from ...records.run_names import run_id_of, run_id_of_failing
 from .observing import Observer, in_background, is_active, is_running, nanoseconds, ready_workers
 
 if t.TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Iterable
+    from collections.abc import AsyncIterator, Iterable, Iterator
 
     from ...api.cluster import Cluster
     from ...records.messages import ContainerRecord, NodeRecord
@@ -75,17 +78,14 @@ class Changes:
         self._phase = reporter.phase
         self._journal = into or reporter.journal
         self.roll = ContainerRecorder(reporter, into)
-        events = list(journal.read(self._journal.path))
-        rows = service_histories(events)
-        self._known_ids = {container_id for row in rows for container_id in row.ids}
-        services = [row for row in rows if row.deleted is None]
-        end_times = container_times(events).ended
-        self._active_ids = {container_id for row in services for container_id in row.ids} - end_times.keys()
-        self._running_counts = Counter({row.id: row.running[-1][1] for row in services if row.running})
-        self._nodes = nodes_of(events)
+        digest = digest_of(self._journal)
+        self._active_ids = digest.active_ids()
+        self._running_counts = Counter(digest.running_counts())
+        self._nodes = dict(digest.nodes)  # of the current containers and the latest that went, oldest first
+        self._most_records = digest.most_records
         self._last_running_at: dict[str, float] = {}  # when each currently running container was last polled, by id
         self._failed: dict[str, float] = {}  # when each ended record of a failing service was last polled, by id
-        self._states = last_states(events)
+        self._states = dict(digest.states)
         self._node_states: dict[str, str] = {}
         self._heartbeats: dict[str, _Heartbeat] = {}
         self._nodes_polled_at = -math.inf
@@ -151,7 +151,8 @@ class Changes:
             if node and self._nodes.get(container_id, node) != node
         }:
             self._journal.write(self._phase, ev.ContainersMoved(at=at, to=moved))
-        self._nodes |= nodes
+        new_ids = nodes.keys() - self._nodes.keys()  # new containers, including any that have already ended
+        self._remember(nodes)
         active_ids = {container_id for container_id, record in pairs if is_active(record)}
         running = [(container_id, record) for container_id, record in pairs if is_running(record)]
         counts = Counter(record.service_id for _container_id, record in running)
@@ -160,8 +161,6 @@ class Changes:
             for service_id in counts | self._running_counts
             if counts[service_id] != self._running_counts[service_id]
         }
-        new_ids = nodes.keys() - self._known_ids  # new containers, including any that have already ended
-        self._known_ids |= new_ids
         ended_ids = sorted((self._active_ids | new_ids) - active_ids)
         if ended_ids or changed_counts:
             last_running_at = {
@@ -186,13 +185,15 @@ class Changes:
         self._active_ids, self._running_counts = active_ids, counts
         self._last_running_at = {container_id: at for container_id, _record in running}
 
-
-def last_states(events: Iterable[ev.Event]) -> dict[str, tuple[str, ...]]:
-    """Return the last RecordState of each record that has not gone, by id."""
-    states: dict[str, tuple[str, ...]] = {}
-    for group in (group for event in events if isinstance(event, ev.StatesChanged) for group in event.groups):
-        states.update(dict.fromkeys(group.ids, tuple(group.state or ())))
-    return {container_id: state for container_id, state in states.items() if state}
+    def _remember(self, nodes: dict[str, str]) -> None:
+        """Add the nodes of a poll's containers. An incomplete reply never makes current containers be forgotten."""
+        self._nodes |= nodes
+        self._most_records = max(self._most_records, len(nodes))
+        if (surplus := len(self._nodes) - 2 * self._most_records - RECENT_RECORDS) > 0:
+            gone = [container_id for container_id in self._nodes if container_id not in nodes][:surplus]
+            self.roll.forget(gone)
+            for container_id in gone:
+                del self._nodes[container_id]
 
 
 def container_times(events: Iterable[ev.Event]) -> ContainerTimes:
@@ -228,6 +229,72 @@ async def watch_nodes(cluster: Cluster, reporter: Reporter) -> AsyncIterator[Non
         yield
 
 
+class _Listed(t.NamedTuple):
+    """The fields of a container record that Changes reads."""
+
+    id: str
+    service_id: str
+    service_name: str
+    node_id: str
+    desired_state: str
+    actual_state: str
+    image: str
+    error: str
+
+
+_listed_fields = operator.attrgetter(*_Listed._fields)
+
+
+class _Difference(t.NamedTuple):
+    """How a poll differs from the one before it."""
+
+    at: float
+    changed: t.Sequence[_Listed] = ()
+    gone: t.Collection[str] = ()
+
+
+class _Polls:
+    """Keeps polls as their differences. Of consecutive polls that show the same, only the first and the last stay."""
+
+    def __init__(self) -> None:
+        self._differences: list[_Difference] = []
+        self._last: dict[str, _Listed] = {}
+        self._current: dict[str, _Listed] = {}
+        self._changed: list[_Listed] = []
+
+    def add(self, records: Iterable[ContainerRecord]) -> None:
+        """Add some records of the current poll."""
+        for fields in map(_listed_fields, records):
+            listed = self._last.get(fields[0])
+            if listed is None or listed != fields:
+                listed = _Listed(*map(sys.intern, fields))
+                self._changed.append(listed)
+            self._current[listed.id] = listed
+
+    def end(self, at: float) -> None:
+        """End the current poll."""
+        if self._changed or len(self._current) != len(self._last):
+            self._differences.append(_Difference(at, self._changed, self._last.keys() - self._current.keys()))
+        else:
+            self.repeat(at)
+        self._last, self._current, self._changed = self._current, {}, []
+
+    def repeat(self, at: float) -> None:
+        """Add a poll that showed the same as the last."""
+        if len(self._differences) > 1 and not (self._differences[-1].changed or self._differences[-1].gone):
+            self._differences.pop()
+        self._differences.append(_Difference(at))
+
+    def replay(self) -> Iterator[tuple[float, Iterable[ContainerRecord]]]:
+        """Yield the time and the records of each poll."""
+        records: dict[str, _Listed] = {}
+        for at, changed, gone in self._differences:
+            records.update((listed.id, listed) for listed in changed)
+            for container_id in gone:
+                del records[container_id]
+            yield at, t.cast("Iterable[ContainerRecord]", records.values())
+
+
 @contextlib.asynccontextmanager
 async def watch_records(cluster: Cluster, run_id: str, reporter: Reporter) -> AsyncIterator[None]:
     """Poll the container records in the background during the block, at most once per heartbeat interval.
@@ -237,20 +304,22 @@ async def watch_records(cluster: Cluster, run_id: str, reporter: Reporter) -> As
     """
     observer = Observer(cluster)
     changes = Changes(reporter)
-    # The (time, reply) of each poll. Of consecutive identical replies, only the first and the last are kept.
-    replies: list[tuple[float, bytes]] = []
+    polls = _Polls()
+    last_reply = b""
 
     async def keep(polled_at: float, reply: bytes) -> None:
-        if replies and reply == replies[-1][1]:
-            if len(replies) > 1 and replies[-2][1] is replies[-1][1]:
-                replies.pop()
-            replies.append((polled_at, replies[-1][1]))
-            return
-        records = decode_reply("ListContainers", reply).containers
-        replies.append((polled_at, reply))
-        for start in range(0, len(records), RECORDS_PER_BATCH):
-            await asyncio.sleep(0)
-            changes.roll.take(watched_records(records[start : start + RECORDS_PER_BATCH], run_id), polled_at)
+        nonlocal last_reply
+        if reply != last_reply:
+            records = decode_reply("ListContainers", reply).containers
+            for start in range(0, len(records), RECORDS_PER_BATCH):
+                await asyncio.sleep(0)
+                batch = watched_records(records[start : start + RECORDS_PER_BATCH], run_id)
+                changes.roll.take(batch, polled_at)
+                polls.add(batch)
+            polls.end(polled_at)
+            last_reply = reply
+        else:
+            polls.repeat(polled_at)
 
     async def poll() -> None:
         while True:
@@ -265,8 +334,8 @@ async def watch_records(cluster: Cluster, run_id: str, reporter: Reporter) -> As
             yield
     finally:
         lasted = time.monotonic() - began
-        for polled_at, reply in replies:
-            changes.take(watched_records(decode_reply("ListContainers", reply).containers, run_id), polled_at)
+        for polled_at, listed in polls.replay():
+            changes.take(listed, polled_at)
         reporter.audit.records = PollingCost(
             looks=observer.looks,
             time=round(observer.time, 4),

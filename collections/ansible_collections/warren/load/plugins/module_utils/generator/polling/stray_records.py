@@ -10,7 +10,7 @@ import typing as t
 
 from ...api import call_times
 from ...api.errors import WarrenError
-from ...records import journal
+from ...records.digest import digest_of
 from ...records.events import Event, NodesChanged, WrongReply
 from ...text.units import pluralize, truncate_list
 from .observing import Observer
@@ -44,7 +44,7 @@ class StrayRecords:
         """Add a poll. List the nodes again if a container is on an unknown one, which may just have joined."""
         pending = [record for record in records if record.actual_state == "pending" and record.node_id]
         if self._unlisted(pending):
-            self._listed |= listed_nodes(journal.read(self._reporter.journal.path))
+            self._listed |= listed_nodes(digest_of(self._reporter.journal).events)
         if self.reason or not self._unlisted(pending):
             return
         try:

@@ -44,7 +44,7 @@ def removal_time(slowest: float) -> float:
     return max(MAX_REMOVAL_TIME, 2 * slowest)
 
 
-def count_fates(fates: t.Iterable[str]) -> Fates:
+def count_fates(fates: t.Iterable[str] | Counter[str]) -> Fates:
     counts = Counter(fates)
     return Fates(
         untouched=counts[UNTOUCHED], marked=counts[MARKED], undecided=counts[UNDECIDED], removed=counts[REMOVED]

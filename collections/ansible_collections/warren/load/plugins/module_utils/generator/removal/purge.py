@@ -30,8 +30,8 @@ from ...api.schema import message
 from ...api.timers import HEARTBEAT
 from ...api.worker_limits import PURGE_MARK
 from ...node.processes import supervision
-from ...records import journal
 from ...records.container_ids import ContainerRecorder
+from ...records.digest import digest_of
 from ...records.events import CreateOutcome, Deleted, DeleteSent, Event, ReportsIgnored
 from ...records.run_names import run_id_of_canary, run_id_of_claim, run_id_of_probe, run_id_of_trial
 from ...text.units import pluralize
@@ -140,7 +140,7 @@ class Cleanup:
         self._advanced_at = time.monotonic()  # when Warren last deleted or retired something
         self._retired_count = 0  # how many of the remaining records are marked for shutdown
         self._reports_cut_short = False
-        events = list(journal.read(reporter.journal.path))
+        events = digest_of(reporter.journal).events
         self._created_ids, self._deleted_at = _journaled_ids(events, options)
         # The trial purge is a report of a container's state, so a Warren that ignores those would never react to it.
         self._reports_work = not any(isinstance(event, ReportsIgnored) for event in events)
@@ -247,9 +247,11 @@ class Cleanup:
         self.services.update((service.id, service) for service in services)
         self.services_left = {service.id for service in services}
         foreign_ids = {service.id for service in listed if service.name and not self._options.owns(service.name)}
+        listed_records = await observer.containers()
+        self._recall({record.service_id for record in listed_records if not record.service_name})
         created_ids = self._created_ids - foreign_ids
         records, foreign = [], Counter[str]()
-        for record in await observer.containers():
+        for record in listed_records:
             # An id that only a create has given counts only for a record that does not name its service.
             name = record.service_name
             is_named_ours = self._options.owns(name) if name else record.service_id in created_ids
@@ -279,6 +281,14 @@ class Cleanup:
         self._recorder.take(
             record for record in self.containers_left.values() if not run_id_of_trial(record.service_name)
         )
+
+    def _recall(self, service_ids: set[str]) -> None:
+        """Find out which of these services the run created, and deleted so long ago that they were forgotten."""
+        if unknown_ids := service_ids - self._created_ids:
+            created, deleted = _journaled_ids(digest_of(self._reporter.journal, unknown_ids).events, self._options)
+            recalled = unknown_ids & created & deleted.keys()
+            self._created_ids |= recalled
+            self._deleted_at.update((service_id, deleted[service_id]) for service_id in recalled)
 
     async def _find_unlisted(self, listed_ids: set[str]) -> list[ServiceRecord]:
         """Use GetService to find services whose create was acknowledged but that never appeared in a list reply."""

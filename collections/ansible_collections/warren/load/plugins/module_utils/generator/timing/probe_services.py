@@ -20,8 +20,8 @@ import typing as t
 from ...api import call_times
 from ...api.errors import NotFound, Unreachable, WarrenError, text_of
 from ...api.schema import message
-from ...records import journal
 from ...records.container_ids import ContainerRecorder
+from ...records.digest import digest_of
 from ...records.events import Deleted, DeleteSent, Probed, ProbeSent
 from ...records.measurements import calls
 from ...records.run_names import is_foreign, probe_name, run_id_of_probe
@@ -107,7 +107,7 @@ class ProbeServices:
             self._recorder = ContainerRecorder(reporter)
             self._earlier_probes = sum(
                 isinstance(event, ProbeSent) and run_id_of_probe(event.service) == self._run_id
-                for event in journal.read(reporter.journal.path)
+                for event in digest_of(reporter.journal).events
             )
 
     @contextlib.asynccontextmanager
@@ -251,7 +251,7 @@ class ProbeServices:
     async def _drop_lost(self) -> None:
         """Stop waiting for the probes whose create was acknowledged but lost. They cannot be timed."""
         await lost_writes.check_leader(self._cluster, self._reporter)
-        lost = lost_writes.lost_creates(journal.read(self._reporter.journal.path))
+        lost = lost_writes.lost_creates(digest_of(self._reporter.journal).events)
         for probe in [probe for probe in self._pending if probe.id in lost]:
             self._pending.remove(probe)
             probe.polled = None

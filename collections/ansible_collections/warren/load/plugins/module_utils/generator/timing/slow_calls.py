@@ -20,7 +20,7 @@ from collections import defaultdict
 
 from ...api.errors import WarrenError
 from ...node.sampler.captures import COST
-from ...records import journal
+from ...records.digest import digest_of
 from ...records.events import LoadBegins
 from ...records.measurements import calls as results
 from ...stats.quantiles import quantile
@@ -184,7 +184,7 @@ def _create_concurrency(reporter: Reporter) -> int:
 
     The probes' create rate is that of a single caller, so the required create rate is divided by this number.
     """
-    begin_events = (event for event in journal.read(reporter.journal.path) if isinstance(event, LoadBegins))
+    begin_events = (event for event in digest_of(reporter.journal).events if isinstance(event, LoadBegins))
     create_options = (event.options for event in begin_events if event.phase == "create")
     return max((min(options.concurrency or 1, options.services or 1) for options in create_options), default=1)
 

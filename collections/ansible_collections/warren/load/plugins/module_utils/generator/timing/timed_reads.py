@@ -142,7 +142,7 @@ class TimedReads:
         if self._checks is None or not self._recording:
             return None
         measured = summarize(self._recording, self._audit.stalls, self._rate, self._skipped)
-        if Ledger.read(self._reporter.journal.path).faults:
+        if Ledger.of(self._reporter.journal).faults:
             for figure in measured.response_time.statistics.values():
                 figure.unjudged = "the run injects faults, but the limit is for a run without faults"
         return measured | Reads(manager=self._manager, mix={METHOD: 1}, replies=self._checks.summary())

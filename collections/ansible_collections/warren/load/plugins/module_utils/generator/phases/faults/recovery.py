@@ -288,7 +288,7 @@ class _Watcher:
         self._longest_gap = 0.0
         self._poll_count = 0
         self._sizes: Sizes = {}
-        self._deleted = Ledger.read(reporter.run_dir / "journal.jsonl").deleted()
+        self._deleted = Ledger.of(reporter.journal).deleted()
         self._retries = Retries(reporter)
         self._unplaced = Unplaced()
         self._connected = True

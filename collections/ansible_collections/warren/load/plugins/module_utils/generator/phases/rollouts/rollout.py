@@ -82,7 +82,7 @@ class Rollout:
         if not services:
             raise no_services(self._run_id)
         self._services = services
-        bystanders = Ledger.read(self._reporter.journal.path).ids_of(lambda kind: kind.bystander)
+        bystanders = Ledger.of(self._reporter.journal).ids_of(lambda kind: kind.bystander)
         if bystanders.issuperset(service.id for service in services):
             raise ValueError("every service of the run is a bystander, so there is nothing to change")
         least_gap, closer_at = math.inf, time.monotonic()

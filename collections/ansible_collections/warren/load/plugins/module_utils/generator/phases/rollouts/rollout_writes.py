@@ -41,7 +41,7 @@ class RolloutWrites:
         self._cluster = cluster
         self._reporter = reporter
         self._method = method
-        self._writer = Writer(reporter, Ledger.read(reporter.journal.path))
+        self._writer = Writer(reporter, Ledger.of(reporter.journal))
         self._readings = readings.Readings(cluster, leader, self._writer)
         self._deferred: dict[str, str] = {}  # the keys of the accepted image updates, by service id
         self._led_before = False
@@ -80,7 +80,7 @@ class RolloutWrites:
                 self._writer.end(self._deferred.pop(target.id), ACKNOWLEDGED)
                 await self.read_back(target)
         # A step beside this one may have changed the services, so the latest journal decides.
-        latest = Ledger.read(self._reporter.journal.path).services
+        latest = Ledger.of(self._reporter.journal).services
         led_throughout = self._led_before and await self._reach_the_leader()
         wrong = [
             reply

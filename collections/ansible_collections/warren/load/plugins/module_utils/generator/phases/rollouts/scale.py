@@ -10,7 +10,8 @@ import typing as t
 
 from ....api.rollout_rpcs import SCALE
 from ....api.schema import message
-from ....records import defaults, journal
+from ....records import defaults
+from ....records.digest import digest_of
 from ....records.events import CreateSent
 from ...polling.observing import check_positive, check_run_id
 from ...workload import GLOBAL
@@ -60,7 +61,7 @@ class Options:
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> RolloutResult:
     """Resize the replicated services, and return the ``scale`` module's measurements."""
     rollout = Rollout(cluster, options.run_id, options.interval, reporter, pulls=options._pulls_images)
-    creates = (event for event in journal.read(reporter.journal.path) if isinstance(event, CreateSent))
+    creates = (event for event in digest_of(reporter.journal).events if isinstance(event, CreateSent))
     initial_replicas = {event.service: event.replicas for event in creates}
     targets = [
         RolloutTarget(

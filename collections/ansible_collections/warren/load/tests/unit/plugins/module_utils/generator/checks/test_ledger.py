@@ -96,7 +96,7 @@ def test_a_clock_that_is_set_back_makes_no_record_wrong():
 )
 def test_a_stored_journal_has_every_service_created_and_deleted(path):
     created = {event["id"] for event in journal.read(path) if event["event"] == "created"}
-    ledger = Ledger.read(path)
+    ledger = Ledger(journal.read(path))
     assert set() < created <= ledger.services.keys()
     assert created <= ledger.deleted().keys()
 
@@ -106,6 +106,6 @@ def test_the_canaries_of_a_stored_power_cut_have_their_outcomes():
     acknowledged = [
         event for event in map(json.loads, path.read_text().splitlines()) if event.get("outcome") == "acknowledged"
     ]
-    canaries = Ledger.read(path).canaries(acknowledged[0]["step"])
+    canaries = Ledger(journal.read(path)).canaries(acknowledged[0]["step"])
     assert {canary.id for canary in canaries if canary.must_exist} == {event["id"] for event in acknowledged}
     assert all(canary.create.sent < canary.create.applied < math.inf for canary in canaries if canary.id)
