@@ -245,6 +245,7 @@ rpcs:
   version_added: 0.3.0
 """
 
+from ..module_utils.generator.checks.whole_history import WholeHistory
 from ..module_utils.generator.phases import cleanup
 from ..module_utils.generator.phases.arguments import PATH
 from ..module_utils.generator.phases.runner import run_phase
@@ -255,6 +256,7 @@ def main() -> None:
         "cleanup",
         cleanup.run,
         cleanup.Options,
+        reads_journal=WholeHistory.of,
         changing=("probes_removed", "services_deleted", "containers_purged"),
         would_change=("services_left", "containers_left"),
         renews_claim=False,

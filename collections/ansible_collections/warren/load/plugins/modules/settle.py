@@ -100,12 +100,13 @@ rpcs:
   version_added: 0.3.0
 """
 
+from ..module_utils.generator.checks.whole_history import WholeHistory
 from ..module_utils.generator.phases import settle
 from ..module_utils.generator.phases.runner import run_phase
 
 
 def main() -> None:
-    run_phase("settle", settle.run, settle.Options, changing=("deleted",))
+    run_phase("settle", settle.run, settle.Options, reads_journal=WholeHistory.of, changing=("deleted",))
 
 
 if __name__ == "__main__":

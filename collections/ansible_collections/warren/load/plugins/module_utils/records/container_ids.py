@@ -84,10 +84,10 @@ class ContainerRecorder:
 
 def service_histories(events: Iterable[ev.Event]) -> list[ServiceRow]:
     """Return the history of each service that had containers."""
-    return [_row(log) for log in ServiceLogs(events).by_id.values() if log.ids]
+    return [service_row(log) for log in ServiceLogs(events).by_id.values() if log.ids]
 
 
-def _row(log: ServiceLog) -> ServiceRow:
+def service_row(log: ServiceLog) -> ServiceRow:
     return ServiceRow(
         id=log.id,
         name=log.create.service if log.create else ABSENT,
@@ -95,11 +95,11 @@ def _row(log: ServiceLog) -> ServiceRow:
         replicas=log.create.replicas if log.create else None,
         deleted=_if_come(log.deleted),
         ids=list(dict.fromkeys(log.ids)),  # two concurrent phases may both have journaled the same container
-        running=log.running,
+        running=list(log.running),
         probe=log.probe or ABSENT,
         failing=bool(log.create and run_id_of_failing(log.create.service)) or ABSENT,
         rollouts=[(began, _if_come(converged), replicas) for began, converged, replicas in log.rollouts] or ABSENT,
-        retired=log.retired or ABSENT,
+        retired=list(log.retired) or ABSENT,
     )
 
 
@@ -171,22 +171,14 @@ class ServiceLogs:
         return self.by_id[service_id]
 
 
-def nodes_of(events: Iterable[ev.Event]) -> dict[str, str]:
-    """Return the node on which each container was last seen, by container id."""
-    nodes: dict[str, str] = {}
-    for event in events:
-        if isinstance(event, ev.ContainersSeen):
-            nodes |= event.nodes
-        elif isinstance(event, ev.ContainersMoved):
-            nodes |= event.to
-    return nodes
-
-
 def ids_by_run(runs_dir: str) -> dict[str, list[str]]:
     """Return the container ids of every run that has a journal under ``runs_dir``, by run id."""
     names = sorted(filter(is_run_id, os.listdir(runs_dir))) if os.path.isdir(runs_dir) else []
     names.append(CLEANUP)
-    histories = {name: service_histories(journal.read(os.path.join(runs_dir, name, "journal.jsonl"))) for name in names}
-    return {
-        name: [container_id for row in rows for container_id in row.ids] for name, rows in histories.items() if rows
-    }
+    ids = {name: _container_ids(os.path.join(runs_dir, name, "journal.jsonl")) for name in names}
+    return {name: run_ids for name, run_ids in ids.items() if run_ids}
+
+
+def _container_ids(path: str) -> list[str]:
+    polls = (event for event in journal.read(path) if isinstance(event, ev.ContainersSeen))
+    return list(dict.fromkeys(container for poll in polls for ids in poll.of.values() for container in ids))

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import array
 import dataclasses
+import itertools
 import math
 import typing as t
 import weakref
@@ -32,6 +33,20 @@ MAX_DISORDER = 1.0  # if an event is this many seconds older than the one before
 _digests: weakref.WeakKeyDictionary[Journal, Digest] = weakref.WeakKeyDictionary()
 
 
+class Follower(t.Protocol):
+    """Gets every event of a digest's journal, so that it needs no read of its own."""
+
+    def apply(self, event: ev.Event) -> None: ...
+
+    def damaged(self, line: str) -> None: ...
+
+    def forget(self, service_id: str) -> None:
+        """No more events about this service follow."""
+
+
+_Follower = t.TypeVar("_Follower", bound=Follower)
+
+
 def digest_of(journal: Journal, shown: Iterable[str] = ()) -> Digest:
     """Return the digest of the journal as it is now, with the events of concurrent steps.
 
@@ -39,11 +54,19 @@ def digest_of(journal: Journal, shown: Iterable[str] = ()) -> Digest:
     """
     digest = _digests.get(journal) or Digest(journal.path)
     digest.catch_up()
-    if missing := digest.forgotten_among(shown):
-        digest = Digest(journal.path, digest.wanted | missing)
+    returned = digest.services_without_create() if digest.follower else ()
+    if missing := digest.forgotten_among(itertools.chain(shown, returned)):
+        digest = Digest(journal.path, digest.wanted | missing, digest.follower and type(digest.follower)())
         digest.catch_up()
     _digests[journal] = digest
     return digest
+
+
+def follower_of(journal: Journal, kind: type[_Follower]) -> _Follower:
+    """Return a follower that has had all of the journal's events. To save a read, call this before digest_of()."""
+    if journal not in _digests or not isinstance(_digests[journal].follower, kind):
+        _digests[journal] = Digest(journal.path, follower=kind())
+    return t.cast(_Follower, digest_of(journal).follower)
 
 
 @dataclasses.dataclass
@@ -62,12 +85,13 @@ class Digest:
     The services whose id or name is ``wanted`` are never forgotten.
     """
 
-    def __init__(self, path: Path, wanted: frozenset[str] = frozenset()) -> None:
+    def __init__(self, path: Path, wanted: frozenset[str] = frozenset(), follower: Follower | None = None) -> None:
         self.wanted = wanted
+        self.follower = follower
         self.nodes: dict[str, str] = {}  # the node on which each container was last seen, or ""
         self.states: dict[str, tuple[str, ...]] = {}  # the state of each record that has not gone
         self.most_records = 0
-        self._tail = Tail(path)
+        self._tail = Tail(path, follower.damaged if follower else None)
         self._events: dict[int, ev.Event] = {}  # by number
         self._count = 0
         self._last_time = -math.inf
@@ -93,6 +117,10 @@ class Digest:
     def services_with_containers(self) -> set[str]:
         return set(self._service_of.values())
 
+    def services_without_create(self) -> list[str]:
+        """Return the services that are not the load's, or that were forgotten and have appeared again."""
+        return [key for key, service in self._services.items() if not service.name]
+
     def running_counts(self) -> dict[str, int]:
         """Return the number of running containers of each service that the run has not deleted, by id."""
         return {key: service.running for key, service in self._services.items() if not service.delete_sent}
@@ -115,6 +143,8 @@ class Digest:
                 marker.t = now
                 self._keep(marker)
             self._last_time = now
+            if self.follower:
+                self.follower.apply(event)
             if not self._merge_poll(event):
                 self._add(event)
 
@@ -209,6 +239,8 @@ class Digest:
         for container in list(service.containers):
             self._forget_container(container)
         del self._services[service_id]
+        if self.follower:
+            self.follower.forget(service_id)
         self._forgotten.extend((hash(service_id), hash(service.name)))
         for number in service.events:
             if others := self._subjects.pop(number, 1) - 1:

@@ -97,16 +97,17 @@ def read(path: str | os.PathLike[str], damaged: Callable[[str], None] | None = N
 
 
 class Tail:
-    """Reads a journal that is still being written."""
+    """Reads a journal that is still being written. ``damaged`` is as for read()."""
 
-    def __init__(self, path: Path) -> None:
+    def __init__(self, path: Path, damaged: Callable[[str], None] | None = None) -> None:
         self._path = path
+        self._damaged = damaged
         self._offset = 0
         self._progress = Progress()
 
     def read(self) -> Iterator[Event]:
         """Yield the intact events that no earlier call has yielded."""
-        return intact(migrate(self._lines(), self._progress))
+        return intact(migrate(self._lines(), self._progress), self._damaged)
 
     def _lines(self) -> Iterator[Line]:
         for text in _texts(self._path, self._offset):
@@ -116,6 +117,8 @@ class Tail:
             self._offset += len(text)
             if line is not None:
                 yield line
+            elif self._damaged is not None and text.strip():
+                self._damaged(text.decode(errors="replace"))
 
 
 def intact(lines: Iterable[Line], damaged: Callable[[str], None] | None = None) -> Iterator[Event]:

@@ -9,7 +9,7 @@ import dataclasses
 import functools
 import typing as t
 
-from .shapes import Each, Fields, Items, Shape, fields_of, key_of
+from .shapes import Each, Fields, Items, Leaf, Shape, fields_of, key_of
 
 if t.TYPE_CHECKING:
     from typing import dataclass_transform
@@ -65,10 +65,19 @@ class _Field:
     def _shape(self) -> Shape:
         return fields_of(self._kind)[self._key]
 
+    @functools.cached_property
+    def _text(self) -> type | None:
+        """str if the field takes any text, which then needs no check."""
+        shape = self._shape
+        return str if isinstance(shape, Leaf) and shape.kind is str and not shape.choices else None
+
     def __get__(self, record: Record | None, _kind: type) -> object:
         if record is None:
             return self
-        shape, stored = self._shape, record.get(self._key)
+        stored = record.get(self._key)
+        if type(stored) is self._text:
+            return stored
+        shape = self._shape
         if stored is None:
             return None if shape.nullable else shape.empty()
         if isinstance(shape, (Items, Each)) or (isinstance(shape, Fields) and isinstance(stored, Record)):

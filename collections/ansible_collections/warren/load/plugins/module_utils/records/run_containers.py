@@ -13,6 +13,8 @@ from .figures import Moment
 from .record import ABSENT, Record
 from .unreadable import Unreadable
 
+EARLIER_FILE = "earlier-containers.jsonl.gz"  # in the run's folder, with an EarlierContainers on each line
+
 Period = tuple[float, t.Optional[float]]  # its end is None if it never ended
 
 
@@ -43,6 +45,30 @@ class Reported(Record):
     # By container: its node, the last poll that showed it running, and the first that showed its unrequested end.
     containers: Mapping[str, tuple[str, t.Optional[float], t.Optional[float]]] = ABSENT
     silences: Mapping[str, Sequence[Period]] = ABSENT  # by node, when the run kept it from sending heartbeats
+
+
+class EarlierContainers(Record):
+    """A part of RunContainers and Reported: some services that went long before the cleanup."""
+
+    containers: RunContainers
+    reported: Reported
+
+    def add_to(self, containers: RunContainers, reported: Reported) -> None:
+        """Extend the two records in place."""
+        _extend(containers, self.containers)
+        _extend(reported, self.reported)
+
+
+def _extend(whole: dict[str, t.Any], part: dict[str, t.Any]) -> None:
+    for key, value in part.items():
+        if whole.get(key) is None:
+            whole[key] = value
+        elif isinstance(value, Record):
+            _extend(whole[key], value)
+        elif isinstance(value, dict):
+            whole[key].update(value)
+        else:
+            whole[key].extend(value)
 
 
 class Retirement(Record):

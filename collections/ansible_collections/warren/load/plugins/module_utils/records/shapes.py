@@ -109,10 +109,14 @@ class Items(Shape):
 
     of: Shape = Shape()
 
+    @functools.cached_property
+    def _holds_text(self) -> bool:
+        return self.of == Leaf()
+
     def load(self, value: object) -> object:
         if not isinstance(value, (list, tuple)):
             raise Damaged("is not a list")
-        if self.of == Leaf() and set(map(type, value)) <= {str}:  # the journal has long lists of ids
+        if self._holds_text and set(map(type, value)) <= {str}:  # the journal has long lists of ids
             return value
         return [self.of.load_child(index, item) for index, item in enumerate(value)]
 
@@ -154,6 +158,12 @@ class Fields(Shape):
         return [key for key, shape in self.of.items() if shape.required]
 
     @functools.cached_property
+    def _plain(self) -> dict[str, type]:
+        """The type of each field that takes any text or any finite number."""
+        leaves = {key: shape for key, shape in self.of.items() if isinstance(shape, Leaf) and not shape.choices}
+        return {key: leaf.kind for key, leaf in leaves.items()}
+
+    @functools.cached_property
     def _is_typed_dict(self) -> bool:
         return not dataclasses.is_dataclass(self.kind)
 
@@ -167,7 +177,11 @@ class Fields(Shape):
         for key in self._required:
             if key not in value:
                 raise Damaged("is missing", key)
+        plain = self._plain
         for key, stored in value.items():
+            kind = type(stored)
+            if kind is plain.get(key) and (kind is str or abs(stored) <= sys.float_info.max):
+                continue  # most values are of this sort, and a journal has millions
             if (shape := self.of.get(key)) is not None:
                 child = shape.load_child(key, stored)
                 if isinstance(child, (dict, list)) and not isinstance(stored, _NUMBERS):  # numbers keep their form

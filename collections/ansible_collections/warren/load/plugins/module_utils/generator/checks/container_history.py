@@ -19,6 +19,7 @@ A container that moves to another node counts as one that ended and one that rep
 
 from __future__ import annotations
 
+import copy
 import dataclasses
 import math
 import typing as t
@@ -44,12 +45,24 @@ class ServiceHistory(ServiceLog):
     replicas: int  # the number of containers at the service's creation
     is_global: bool
     failing: bool
+    number: int = 0  # how many services the run had created before
     edited: float = math.inf  # when the first user's task that changed it began
     containers: list[ContainerHistory] = dataclasses.field(default_factory=list)
 
     @property
     def scaled_to(self) -> int | None:
         return self.rollouts[-1].replicas if self.rollouts else None
+
+    @property
+    def was_uneventful(self) -> bool:
+        """Whether it only got its containers and kept them until its delete, so that it needs no excuse."""
+        if self.failing or self.rollouts or self.retired or self.edited < math.inf or self.deleted == math.inf:
+            return False
+        if any(item.moved or (item.ended or math.inf) < self.deleted for item in self.containers):
+            return False
+        nodes = [container.node for container in self.containers if container.came < self.deleted]
+        counts = [count for polled_at, count in sorted(self.running) if polled_at < self.deleted]
+        return len(nodes) <= (len(set(nodes)) if self.is_global else self.replicas) and counts == sorted(counts)
 
 
 @dataclasses.dataclass
@@ -69,6 +82,8 @@ class RunHistory:
     """The services and containers of a run, and the actions that may have changed them.
 
     ``nodes`` are the nodes that are still registered, or None if that is unknown.
+
+    ``services`` and ``containers`` lack those that take_out() has removed, in which no check would find anything.
     """
 
     def __init__(self, events: Iterable[ev.Event], nodes: Collection[str] | None = None) -> None:
@@ -79,14 +94,38 @@ class RunHistory:
         self.killed: dict[str, Period] = {}  # by container id, until its service had all replicas again
         self.polls: list[float] = []  # when a poll that shows ends too found a change
         self._nodes = nodes
-        self._logs = ServiceLogs()
+        self.created = 0  # the number of services, with those that were taken out
+        self.took_out_containers = False
+        self.logs = ServiceLogs()
+        self._retired: set[str] = set()
+        self._harmed: set[str] = set()  # the services whose record a step found changed or gone
         self._hits: dict[str, list[tuple[Period, float]]] = defaultdict(list)  # with the time when the node was back
         self._overloads: list[Period] = []
         self._silences: dict[str, list[Period]] = defaultdict(list)
         for event in events:
-            self._logs.apply(event)
-            self._apply(event)
-        self._retired = {container_id for log in self._logs.by_id.values() for container_id in log.retired}
+            self.apply(event)
+
+    def among(self, nodes: Collection[str] | None) -> RunHistory:
+        """Return a view of this history with other ``nodes``."""
+        view = copy.copy(self)
+        view._nodes = nodes
+        return view
+
+    def take_out(self, service_id: str) -> ServiceHistory | None:
+        """Remove and return a service about which no more events follow, unless a check may need it."""
+        service = self.services.get(service_id)
+        if service is None or service_id in self.lost or service_id in self._harmed or not service.was_uneventful:
+            return None
+        ids = {container.id for container in service.containers}
+        if len(ids) < len(service.containers) or not self.killed.keys().isdisjoint(ids):
+            return None
+        del self.services[service_id], self.logs.by_id[service_id]
+        if self.logs.creates.get(service.name) is service.create:
+            del self.logs.creates[service.name]
+        for container_id in ids:
+            del self.containers[container_id]
+        self.took_out_containers = self.took_out_containers or bool(ids)
+        return service
 
     def fault_period(self, container: ContainerHistory) -> Period | None:
         """Return the period in which the container may end because the run hit it or its node, if there is one."""
@@ -132,13 +171,13 @@ class RunHistory:
         """Return the periods in which the run's own actions may have kept a worker from its manager, in order."""
         return sorted([*self._silences.get(node, ()), *self._overloads])
 
-    def excused_periods(self) -> dict[str, tuple[float, float | None]]:
+    def excused_periods(self, containers: Iterable[ContainerHistory]) -> dict[str, tuple[float, float | None]]:
         """Return the period in which a container may be missing, for those that the run or a user's task can end.
 
         The end is None if the container need not be replaced.
         """
         periods: dict[str, tuple[float, float | None]] = {}
-        for container in self.containers.values():
+        for container in containers:
             if container.service.edited < math.inf:
                 periods[container.id] = container.service.edited, None
             elif period := self.fault_period(container):
@@ -146,8 +185,11 @@ class RunHistory:
                 periods[container.id] = period[0], None if for_good else period[1]
         return periods
 
-    def _apply(self, event: ev.Event) -> None:
+    def apply(self, event: ev.Event) -> None:
+        self.logs.apply(event)
         match event:
+            case ev.CreateSent() | ev.DeleteSent() | ev.Deleted():
+                pass  # the most frequent events concern only the logs
             case ev.Created():
                 self._add_service(event)
             case ev.ContainersSeen():
@@ -178,18 +220,24 @@ class RunHistory:
             case ev.WorkersBack():
                 for node, back_at in event.at.items():
                     self._silences[node].append(_period(event.since, back_at))
+            case ev.ContainersRetired():
+                self._retired.update(*event.of.values())
+            case ev.Compared():
+                self._harmed.update(event.altered, event.gone)
             case ev.Excused(phase="capacity"):
                 self._apply_overload(event)
 
     def _add_service(self, event: ev.Created) -> None:
-        if create := self._logs.creates.get(event.service):
-            self.services[event.id] = self._logs.by_id[event.id] = ServiceHistory(
+        if create := self.logs.creates.get(event.service):
+            self.created += event.id not in self.services
+            self.services[event.id] = self.logs.by_id[event.id] = ServiceHistory(
                 event.id,
                 create,
                 name=create.service,
                 replicas=create.replicas,
                 is_global=create.mode == GLOBAL,
                 failing=bool(run_id_of_failing(create.service)),
+                number=self.created - 1,
             )
 
     def _apply_overload(self, event: ev.Excused) -> None:

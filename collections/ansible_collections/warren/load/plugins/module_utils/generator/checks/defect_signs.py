@@ -8,35 +8,36 @@ plugin_utils/measure/sightings/ decides what they show.
 
 from __future__ import annotations
 
-import math
+import functools
+import itertools
 import statistics
 import typing as t
 from collections import Counter
 
 from ...records.measurements.checks import Commands, DefectSigns, FirstPlacement
-from ..polling.stray_records import listed_nodes
-from .container_history import RunHistory
-from .ledger import FAULT_PHASES, Ledger
+from .ledger import Ledger
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
     from ...records.events import Event
     from ...records.messages import ContainerRecord, NodeRecord, ServiceRecord
+    from .whole_history import WholeHistory
 
 
-def first_placement(events: Sequence[Event], workers: Iterable[NodeRecord], foreign: Mapping[str, int]) -> DefectSigns:
+def first_placement(history: WholeHistory, workers: Iterable[NodeRecord], foreign: Mapping[str, int]) -> DefectSigns:
     """Count where the replicas of new services were placed, up to the first fault.
 
     Even v1.6.0 spreads global services, scale-ups and replacements, so those are left out. A scheduler that begins
     each service at the same node adds nothing to ``spread``, and losing that node adds only 1. ``foreign`` counts other
     containers by node.
     """
-    first_fault_at = min((event.t for event in events if event.phase in FAULT_PHASES), default=math.inf)
-    replicas_by_node, previous = Counter[str](), set[str]()
-    services = spread = 0
-    listed = listed_nodes(events)
-    for service in RunHistory(events).services.values():
+    first_fault_at, listed = history.first_fault_at, history.listed_nodes
+    replicas_by_node = Counter[str]()
+    # By service, the nodes with most of its replicas. A soak has many services, so equal sets are stored once.
+    favourites: list[frozenset[str] | None] = [None] * history.run.created
+    shared = functools.cache(lambda nodes: nodes)
+    for service in history.services():
         if service.is_global or service.failing:
             continue
         changed_at = min(first_fault_at, service.edited, *(rollout.began for rollout in service.rollouts))
@@ -45,10 +46,12 @@ def first_placement(events: Sequence[Event], workers: Iterable[NodeRecord], fore
         initial = [container for container in initial if container.node in listed or not listed]
         if placed_on := [container.node for container in initial if container.node and container.came < changed_at]:
             replicas_by_node.update(placed_on)
-            services += 1
-            favoured = set(statistics.multimode(placed_on))
-            spread += not (favoured <= previous or previous <= favoured)
-            previous = favoured
+            favourites[service.number] = shared(frozenset(statistics.multimode(placed_on)))
+    placed = [frozenset[str](), *filter(None, favourites)]
+    services = len(placed) - 1
+    spread = sum(
+        not (favoured <= previous or previous <= favoured) for previous, favoured in itertools.pairwise(placed)
+    )
     unequal = _unequal_workers(replicas_by_node, {worker.id: worker for worker in workers}, foreign)
     return DefectSigns(
         placement=FirstPlacement(

@@ -10,15 +10,14 @@ import typing as t
 from collections import Counter
 
 from ...api.worker_limits import MAX_REPLY_BYTES
-from ...records.events import Event, RecordsRemoved
 from ...records.measurements.checks import Failing
 from ...stats.summaries import number
-from .container_history import RunHistory
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
     from ...records.messages import ContainerRecord
+    from .whole_history import WholeHistory
 
 # The record of an ended container has leaked once it is this many seconds old, and twice as old as the oldest that
 # Warren deleted in this run. v1.6.0 needs at most two reconciler passes, a poll and a heartbeat: 28 s.
@@ -26,14 +25,12 @@ MIN_LEAK_AGE = 45.0
 FIELD_OVERHEAD = 3  # bytes that a reply needs for the tag and the length of each record
 
 
-def measure(events: Sequence[Event], records: Sequence[ContainerRecord], polled_at: float) -> Failing | None:
+def measure(history: WholeHistory, records: Sequence[ContainerRecord], polled_at: float) -> Failing | None:
     """Return the measurements of a run's failing services, or None if none of them exists at Unix time ``polled_at``.
 
     ``records`` are the run's container records at that time.
     """
-    services = [
-        service for service in RunHistory(events).services.values() if service.failing and service.deleted > polled_at
-    ]
+    services = [service for service in history.run.services.values() if service.failing and service.deleted > polled_at]
     if not services:
         return None
     containers = [container for service in services for container in service.containers if container.came <= polled_at]
@@ -48,9 +45,10 @@ def measure(events: Sequence[Event], records: Sequence[ContainerRecord], polled_
         max(0, sum(container.came <= polled_at for container in service.containers) - service.replicas)
         for service in services
     )
-    removals = (item for event in events if isinstance(event, RecordsRemoved) for item in event.last_seen.items())
     removal_ages = (
-        last_seen - end_times[container_id] for container_id, last_seen in removals if container_id in end_times
+        last_seen - end_times[container_id]
+        for container_id, last_seen in history.removals.items()
+        if container_id in end_times
     )
     leak_age = max([MIN_LEAK_AGE, *(2 * seconds for seconds in removal_ages)])
     overdue_ids = {container_id for container_id, ended_at in end_times.items() if ended_at <= polled_at - leak_age}

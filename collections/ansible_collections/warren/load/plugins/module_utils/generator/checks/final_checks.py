@@ -13,14 +13,14 @@ from collections import Counter
 from ...api import call_times
 from ...api.errors import WarrenError
 from ...records import journal
+from ...records.digest import digest_of
 from ...records.events import WrongReply
 from ...records.measurements.checks import FinalCheck
 from ...records.record import ABSENT, NULL
 from ...records.run_containers import Reported, Retirement, Unreported
 from ...records.run_names import run_id_of, run_id_of_failing
-from ...records.unreadable import UnreadableTally
 from ..claims.claims import renewing
-from ..polling.observing import ELECTION_SECONDS, Observer, is_active, nanoseconds, ready_workers
+from ..polling.observing import ELECTION_SECONDS, Observer, is_active, is_running, nanoseconds, ready_workers
 from ..polling.record_watch import Changes
 from ..polling.retries import Retries
 from ..workload import GLOBAL
@@ -35,10 +35,10 @@ from . import (
     retirements,
     side_effects,
 )
-from .container_history import RunHistory
 from .fields import FieldDifference, describe, differences, fields_of
 from .ledger import Ledger
 from .placement import Spread
+from .whole_history import WholeHistory
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
@@ -78,6 +78,10 @@ class FinalChecks:
         self._foreign_counts: Mapping[str, int] = {}
         self.spread: Spread | None = None
         self.polled_at = 0.0
+
+    @property
+    def history(self) -> WholeHistory:
+        return WholeHistory.of(self._reporter.journal)
 
     async def before_deletes(
         self,
@@ -138,9 +142,8 @@ class FinalChecks:
         """
         reporter, active_ids = self._reporter, {record.id for record in self._records if is_active(record)}
         timeout += max((service.stop_timeout for service in services if run_id_of(service.name)), default=0)
-        history = RunHistory(journal.read(reporter.journal.path))
         retired = retirements.retired(
-            history, active_ids, self._ready_ids or (), {service.id for service in services}, timeout
+            self.history.run, active_ids, self._ready_ids or (), {service.id for service in services}, timeout
         )
         last_due = max((retirement.due for retirement in retired.values()), default=0.0)
         end = time.monotonic() + min(timeout, last_due - time.time()) + CLOCK_MARGIN
@@ -162,8 +165,10 @@ class FinalChecks:
 
     def reported_running(self, *, hollow: bool) -> Reported:
         """Return when Warren last reported each of the run's containers as running. Call after before_deletes()."""
-        events = list(journal.read(self._reporter.journal.path))
-        return reported.running_until(events, self._records, self.polled_at, hollow=hollow)
+        history = self.history
+        running = {record.id: self.polled_at for record in self._records if is_running(record)}
+        last_seen = {**history.times.ran, **running}
+        return reported.running_until(history.run, history.run.containers.values(), last_seen, hollow=hollow)
 
     async def _check_global_services(self, services: list[ServiceRecord], changes: Changes) -> None:
         """Find out where the containers of the global services are, and give them time to follow the ready nodes."""
@@ -184,19 +189,20 @@ class FinalChecks:
 
     def measurements(self) -> FinalCheck:
         """Return the results of all checks, for the phase's measurements."""
-        path, damaged = self._reporter.journal.path, UnreadableTally()
-        events = list(journal.read(path, damaged.callback_for(path.name)))
-        violations = invariants.check(events, self._desired_counts, self.polled_at, self.spread)
-        violations.workers_ready, violations.unreadable = self._ready_ids, damaged.rows()
-        signs = defect_signs.first_placement(events, self._workers, self._foreign_counts)
+        history = self.history
+        events = digest_of(self._reporter.journal, (service.id for service in self._services)).events
+        violations = invariants.check_history(history.run, self._desired_counts, self.polled_at, self.spread)
+        violations.workers_ready, violations.unreadable = self._ready_ids, history.unreadable.rows()
+        signs = defect_signs.first_placement(history, self._workers, self._foreign_counts)
         signs.commands = defect_signs.commands(events, self._services, self._records)
         return FinalCheck(
             invariants=violations,
             replies=self._replies or NULL,
             defect_signs=signs,
-            failing=failing_services.measure(events, self._records, self.polled_at) or ABSENT,
+            failing=failing_services.measure(history, self._records, self.polled_at) or ABSENT,
             agreement=self._agreement or ABSENT,
-            side_effects=side_effects.by_step(events, self.spread.listed if self.spread else None) or ABSENT,
+            side_effects=side_effects.by_step(events, history.run.among(self.spread.listed if self.spread else None))
+            or ABSENT,
         )
 
 

@@ -70,7 +70,14 @@ def check(
     ``desired_counts`` maps each service id to the number of containers that should run at Unix time ``polled_at``.
     ``spread`` says where the containers of global services were at that time.
     """
-    history = RunHistory(events, spread.listed if spread else None)
+    return check_history(RunHistory(events), desired_counts, polled_at, spread)
+
+
+def check_history(
+    history: RunHistory, desired_counts: Mapping[str, int], polled_at: float, spread: Spread | None
+) -> Invariants:
+    """Like check(), for a journal that has been replayed."""
+    history = history.among(spread.listed if spread else None)
     totals: Counter[str] = Counter()
     examples: dict[ExampleKind, list[str]]
     examples = {"lost": list(history.lost.values()), "undeleted": list(history.undeleted.values())}
@@ -103,8 +110,8 @@ def check(
         examples["skipped"] = describe_skipped_nodes(skipped)
     saw_containers = any(service.containers for service in history.services.values() if not service.failing)
     return Invariants(
-        services=len(history.services),
-        containers_changed=totals["changed"] if saw_containers else None,
+        services=history.created,
+        containers_changed=totals["changed"] if saw_containers or history.took_out_containers else None,
         containers_ended=totals["ended"],
         containers_extra=totals["extra"],
         containers_moved=totals["moved"],

@@ -12,30 +12,24 @@ import math
 import typing as t
 
 from ...records.run_containers import Reported
-from ..polling.observing import is_running
-from ..polling.record_watch import container_times
-from .container_history import RunHistory
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Iterable, Mapping
 
-    from ...records.events import Event
-    from ...records.messages import ContainerRecord
+    from .container_history import ContainerHistory, RunHistory
 
 
 def running_until(
-    events: Sequence[Event], records: Iterable[ContainerRecord], polled_at: float, *, hollow: bool
+    history: RunHistory, of: Iterable[ContainerHistory], last_seen: Mapping[str, float], *, hollow: bool
 ) -> Reported:
-    """Return when Warren last reported each container as running, and when the run silenced each of their nodes.
+    """Return when Warren last reported each of these containers as running, and when the run silenced their nodes.
 
-    ``records`` are those of the last poll, at Unix time ``polled_at``.
+    ``last_seen`` has the last poll that showed each as running.
 
     On ``hollow`` workers, only the containers of failing services and killed ones can end, so the others are left out.
     """
-    history = RunHistory(events)
-    last_seen = dict(container_times(events).ran) | {record.id: polled_at for record in records if is_running(record)}
     containers = {}
-    for container in history.containers.values():
+    for container in of:
         killed = container.id in history.killed
         if hollow and not (killed or container.service.failing):
             continue

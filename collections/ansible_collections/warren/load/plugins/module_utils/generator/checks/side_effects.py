@@ -77,12 +77,11 @@ class Baseline:
         return [name for name in changed if all(write.answered < self.since for write in service.writes_of(name))]
 
 
-def by_step(events: Sequence[Event], nodes: Collection[str] | None) -> dict[str, SideEffects]:
-    """Return the side effects of each step that compared the services. ``nodes`` is as for RunHistory."""
+def by_step(events: Sequence[Event], history: RunHistory) -> dict[str, SideEffects]:
+    """Return the side effects of each step that compared the services."""
     steps = [event for event in events if isinstance(event, Compared)]
     if not steps:
         return {}
-    history = RunHistory(events, nodes)
     harms = {step.step: sorted(_harms(history, step), key=lambda harm: harm.written) for step in steps}
     restless = _restless_services(history, steps, harms)
     effects: dict[str, SideEffects] = {}

@@ -89,7 +89,7 @@ class Reporter:
     def __exit__(self, *_exc: object) -> None:
         self.journal.close()
         if self.journal.error:
-            self._record_write_error(f"{self.journal.error}; {self.journal.lost} events are missing from it")
+            self.record_write_error(f"{self.journal.error}; {self.journal.lost} events are missing from it")
 
     def part(self, step: str, label: str = "", seconds: float = math.inf) -> Reporter:
         """Return a reporter for a nested phase, with its own samples, audit, problems and time limit.
@@ -130,6 +130,13 @@ class Reporter:
     def extend(self) -> None:
         """Restart the countdown to the deadline. Used by phases that should time out only when progress stops."""
         self._lease.extend()
+
+    @contextlib.contextmanager
+    def off_the_clock(self) -> Iterator[None]:
+        """Postpone the deadline by the time that the block takes. That of reading a long journal is not Warren's."""
+        began = time.monotonic()
+        yield
+        self._lease.postpone(time.monotonic() - began)
 
     def allow_extra(self, seconds: float) -> None:
         """Raise the limit on the total time of a phase that keeps extending its deadline."""
@@ -186,13 +193,13 @@ class Reporter:
         finally:
             table.close()
             if table.error:
-                self._record_write_error(table.error)
+                self.record_write_error(table.error)
 
     def samples(self, columns: Sequence[str], rows: Iterable[Sequence[object]], part: str = "") -> None:
         """Write a complete set of sample rows at once to ``<step>[-<part>]-samples.csv.gz``."""
         with self.table(columns, part) as table:
             table.append(samples.lines(rows))
 
-    def _record_write_error(self, problem: str) -> None:
+    def record_write_error(self, problem: str) -> None:
         root = self._root
         root.ended_early = root.ended_early or f"{problem}: free up space there, or set warren_load_state_dir"

@@ -135,6 +135,11 @@ class Lease:
         """Postpone the phase's deadline by restarting its countdown from now."""
         self._countdown_start, self._extended = self._clock(), True
 
+    def postpone(self, seconds: float) -> None:
+        """Leave so many seconds out of the phase's time."""
+        self._countdown_start += seconds
+        self._began += seconds
+
     def ended(self) -> str | None:
         """Return the reason why the phase must stop, or None if it may continue."""
         now = self._clock()

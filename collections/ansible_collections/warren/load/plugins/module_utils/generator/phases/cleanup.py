@@ -13,29 +13,28 @@ import time
 import typing as t
 
 from ...api.errors import WarrenError
-from ...records import journal
-from ...records.container_ids import nodes_of, service_histories
 from ...records.events import CleanedUp, CleanupBegins
 from ...records.measurements.checks import ReadBack
 from ...records.measurements.services import CleanupResult
 from ...records.record import ABSENT, NULL
 from ...records.run_containers import RunContainers
 from ...records.run_names import owning_run, run_id_of_canary, run_id_of_claim, run_id_of_node
-from ...records.unreadable import UnreadableTally
 from ...text.units import pluralize
-from ..checks import canaries, read_back
-from ..checks.container_history import RunHistory
+from ..checks import canaries, container_report, read_back
 from ..checks.final_checks import FinalChecks
+from ..checks.whole_history import WholeHistory
 from ..claims.claims import release, renewing
 from ..polling import withdrawal
 from ..polling.observing import check_positive, check_run_id, is_running
-from ..polling.record_watch import Changes, container_times
+from ..polling.record_watch import Changes
 from ..polling.retries import Query, Retries
 from ..removal import added_nodes
 from ..removal.leftovers import UNDECIDED, UNTOUCHED, count_fates
 from ..removal.purge import WRITE_DEADLINE, Cleanup, suppress_container_reports, why_left
 
 if t.TYPE_CHECKING:
+    from collections.abc import Collection
+
     from ...api.cluster import Cluster
     from ..engine.reporter import Reporter
 
@@ -151,6 +150,9 @@ async def _inspect(
         reporter.returned.containers = _container_history(cleanup, reporter, checks)
     if _takes_measurements(options):
         reporter.returned._reported = checks.reported_running(hollow=not options.tell_containers)
+    if options.tell_containers:
+        with reporter.off_the_clock():
+            container_report.add_earlier(checks.history, _listed_nodes(checks), reporter)
 
 
 async def _clean_up(cluster: Cluster, cleanup: Cleanup, options: Options, reporter: Reporter) -> CleanupResult:
@@ -166,8 +168,9 @@ async def _clean_up(cluster: Cluster, cleanup: Cleanup, options: Options, report
         async with renewing(cluster, options.run_id), measuring:
             await _remove(cleanup, options, reporter)
     if options.tell_containers:
-        # Reread the journal to include containers that appeared during the cleanup, and the deletion times.
-        reporter.returned.containers.services = service_histories(journal.read(reporter.journal.path))
+        # Include the containers that appeared during the cleanup, and the deletion times.
+        rows = [*reporter.returned.containers.services, *container_report.rows(WholeHistory.of(reporter.journal))]
+        reporter.returned.containers.services = list({row.id: row for row in rows}.values())
     read_back_part = await _read_back(cluster, cleanup, options, reporter)
     if not (options.check_mode or options.discard):
         await _release(cluster, cleanup, options, reporter)
@@ -240,19 +243,21 @@ def _container_history(cleanup: Cleanup, reporter: Reporter, checks: FinalChecks
     now = checks.polled_at or time.time()
     if not checks.polled_at:
         Changes(reporter).take(cleanup.containers_left.values(), now)
-    damaged = UnreadableTally()
-    events = list(journal.read(reporter.journal.path, damaged.callback_for(reporter.journal.path.name)))
-    history = RunHistory(events, checks.spread.listed if checks.spread else None)
+    history = checks.history
     return RunContainers(
         time=now,
         running=[record.id for record in cleanup.containers_left.values() if is_running(record)],
-        services=service_histories(events),
-        records=container_times(events),
-        nodes=sorted(set(nodes_of(events).values())),
-        excused=history.excused_periods(),
-        killed=list(history.killed),
-        unreadable=damaged.rows(),
+        services=container_report.rows(history),
+        records=history.times,
+        nodes=sorted(history.used_nodes),
+        excused=history.run.among(_listed_nodes(checks)).excused_periods(history.run.containers.values()),
+        killed=list(history.run.killed),
+        unreadable=history.unreadable.rows(),
     )
+
+
+def _listed_nodes(checks: FinalChecks) -> Collection[str] | None:
+    return checks.spread.listed if checks.spread else None
 
 
 async def _remove(cleanup: Cleanup, options: Options, reporter: Reporter) -> None:

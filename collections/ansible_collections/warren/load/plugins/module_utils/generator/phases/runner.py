@@ -35,6 +35,7 @@ from ...api.message_classes import PROTOBUF_IMPORT_ERROR
 from ...node import symptoms
 from ...node.state import state_folder
 from ...records import journal
+from ...records.digest import digest_of
 from ...records.events import Begins, Ended
 from ...records.record import ABSENT
 from ...records.step import StepRecord
@@ -195,6 +196,7 @@ def run_phase(
     changing: tuple[str, ...] = (),
     would_change: tuple[str, ...] = (),
     renews_claim: bool = True,
+    reads_journal: Callable[[journal.Journal], object] = digest_of,
     **refinements: Mapping[str, object],
 ) -> None:
     """Run the coroutine function ``phase`` as the main function of an Ansible module, and exit the module.
@@ -208,6 +210,8 @@ def run_phase(
 
     The run's exclusive claim on the cluster is renewed while the phase runs. Pass ``renews_claim=False`` if the phase
     renews and releases that claim itself.
+
+    ``reads_journal`` does that before the phase begins, so that no call or deadline waits for a long journal.
 
     The module returns a StepRecord.
     """
@@ -230,6 +234,8 @@ def run_phase(
             reporter.limits = parse_limits(params["limits"] or {})
             journaled = options.journaled() if hasattr(options, "journaled") else dataclasses.asdict(options)
             reporter.event(Begins(step=step, options=journaled))
+            with reporter.off_the_clock():
+                reads_journal(reporter.journal)
             # If the cluster is about to be discarded, nothing will restart a stopped manager, so do not wait.
             retries = Retries(reporter, patient=not params.get("discard"))
             async with await retries(lambda: connect(params)) as cluster:

@@ -196,18 +196,39 @@ class Changes:
                 del self._nodes[container_id]
 
 
+class TimeKeeper:
+    """Collects when the polls in a journal saw each container change."""
+
+    def __init__(self) -> None:
+        self._came, self._ended, self._ran = dict[str, float](), dict[str, float](), dict[str, float]()
+
+    def apply(self, event: ev.Event) -> None:
+        if isinstance(event, ev.ContainersSeen):
+            polled_at = event.at
+            for container in (container_id for ids in event.of.values() for container_id in ids):
+                self._came.setdefault(container, polled_at)
+        elif isinstance(event, ev.RecordsChanged):
+            polled_at = event.at
+            self._ran.update(event.ran)
+            for container in event.ended:
+                self._ended.setdefault(container, polled_at)
+
+    def pop(self, container: str) -> float | None:
+        """Forget a container. If it has ended, return when it was last seen running."""
+        self._came.pop(container, None)
+        self._ended.pop(container, None)
+        return self._ran.pop(container, None)
+
+    def times(self) -> ContainerTimes:
+        return ContainerTimes(came=dict(self._came), ended=dict(self._ended), ran=dict(self._ran))
+
+
 def container_times(events: Iterable[ev.Event]) -> ContainerTimes:
     """Return when the polls in a journal saw each container change."""
-    came, ended, ran = dict[str, float](), dict[str, float](), dict[str, float]()
+    keeper = TimeKeeper()
     for event in events:
-        if isinstance(event, ev.ContainersSeen):
-            for container in (container_id for ids in event.of.values() for container_id in ids):
-                came.setdefault(container, event.at)
-        elif isinstance(event, ev.RecordsChanged):
-            ran.update(event.ran)
-            for container in event.ended:
-                ended.setdefault(container, event.at)
-    return ContainerTimes(came=came, ended=ended, ran=ran)
+        keeper.apply(event)
+    return keeper.times()
 
 
 @contextlib.asynccontextmanager

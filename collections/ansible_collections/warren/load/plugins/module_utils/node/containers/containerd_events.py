@@ -25,7 +25,9 @@ EVENT_FILTER = 'namespace==warren,topic~="^/tasks/(start|exit|oom)$"'
 RETRY_DELAY = 2.0  # seconds before retrying after containerd did not respond
 SUBSCRIBE_DELAY = 2.0  # seconds to wait for `ctr events` to subscribe, before listing the containers that already exist
 HANG_CHECK_INTERVAL = 5.0  # seconds between checks for a hung containerd
-MAX_EVENTS = 200_000  # maximum container events to record, so that a crash loop cannot fill the disk
+# Maximum container events to record, so that a crash loop cannot fill the disk. Each takes 60 bytes, and a soak of
+# 72 hours at scale large with 10 % churn has 2.6 million on all hosts together.
+MAX_EVENTS = 3_000_000
 EVENT_LINE = re.compile(r"(.+?) (\S+) (/\S+) (.*)")  # a line of `ctr events`: time, namespace, topic, JSON
 TIME = re.compile(r"(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(\.\d+)?(?:Z| ?([-+])(\d\d):?(\d\d)(?: \S+)?)")
 # Matches harmless ctr log messages, such as deprecation warnings.

@@ -8,7 +8,7 @@ from __future__ import annotations
 from ....module_utils.api.known_defects import LOST_UPDATES
 from ....module_utils.records.run_names import seed_of
 from ...phases.rollout import stop_timeout
-from .. import service_values
+from .. import earlier_containers, service_values
 from ..load import capture_requests, faults, own_commands
 from ..run import Run
 from ..stage_host import StageHost, require_success
@@ -55,6 +55,7 @@ def clean_up(run: Run, host: StageHost) -> Result:
                     state.jobs[JOB] = capture_requests.job_of(result, job)
                     return capture_requests.relay(run, result["capture"], then="end_steps.yml")
                 state.cleanup = result
+                earlier_containers.fetch(run, host, result)
                 require_success(result)
     finally:
         # If the cluster keeps running and the cleanup did not unlock it, unlock it now.
@@ -65,6 +66,7 @@ def clean_up(run: Run, host: StageHost) -> Result:
             deadline = _deadline(run) if does_final_checks else RELEASE_DEADLINE
             arguments |= {} if does_final_checks else {"_read_back": None}
             state.release = host.call("cleanup", {**arguments, "claim_only": True, "deadline": deadline})
+            earlier_containers.fetch(run, host, state.release)
             if does_final_checks and state.release.get("failed"):
                 with run.phase("cleanup"):
                     require_success(state.release)

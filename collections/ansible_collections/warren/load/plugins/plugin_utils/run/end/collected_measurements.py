@@ -23,7 +23,7 @@ from ...measure.processes import process_figures
 from ...phases import PHASES
 from ...phases.folding import Observations
 from ...results.model import TestedProgram
-from .. import abort
+from .. import abort, earlier_containers
 from ..begin import builds
 from ..load import faults, own_commands
 from ..nodes import container_trial, node_starts, start_blame
@@ -162,7 +162,7 @@ class CollectedMeasurements:
         run, state = self._run, self._state
         removals = [run.clocks.convert(result) for host in self._collected for result in host["removals"]]
         endings = [state.cleanup, state.release] if {"cleanup", RELEASE}.isdisjoint(self._left_out) else [{}, {}]
-        cleanup, release = load(list[Returned], endings)
+        cleanup, release = (earlier_containers.completed(run, load(Returned, ending)) for ending in endings)
         observations = Observations(
             resources=self.resources,
             hollow=self.hollow_stats,

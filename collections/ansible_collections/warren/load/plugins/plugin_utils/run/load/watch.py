@@ -21,6 +21,7 @@ from ....module_utils.records.measurements.services import CleanupResult
 from ....module_utils.records.shapes import Damaged, load
 from ...phases import phase_of
 from ...settings.model import MonitoredProcess, ProfilerConfig, SamplerConfig
+from .. import earlier_containers
 from ..end.cleanup import retired_containers
 from ..run import PULL_PATIENCE, Run
 from ..stage_host import ModuleCall, StageHost, require_success
@@ -252,6 +253,7 @@ def _container_removal(run: Run, name: str) -> ModuleCall | None:
     ):
         return None
     ids = [container_id for service in cleanup["containers"]["services"] for container_id in service["ids"]]
+    ids += earlier_containers.ids_on(run, name)
     arguments = {"ids": ids, "patience": STOP_TIME, "_sockets": sockets_on(run, name)}
     arguments |= {"_strays": _strays(run, name), "_overdue": _overdue(run) or None}
     # With keep_left enabled, run the module in check mode, which counts the containers but removes none.

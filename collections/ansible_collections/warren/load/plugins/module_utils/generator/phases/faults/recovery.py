@@ -12,6 +12,7 @@ created, ``hit-NAME`` when the fault is injected on node NAME, and ``fault-over`
 from __future__ import annotations
 
 import contextlib
+import copy
 import dataclasses
 import json
 import math
@@ -161,7 +162,10 @@ class RecoveryTracker:
         if self.ready:
             self.ready_at = now
         was_active = {record.id for record in self.records.values() if is_active(record)}
+        previous_ids = self.records.keys()
         self.records = {record.id: record for record in containers if run_id_of(record.service_name) == self._run_id}
+        for gone_id in previous_ids - self.records.keys():  # a record keeps its whole reply in memory
+            self.ever[gone_id] = copy.deepcopy(self.ever[gone_id])
         self.ever.update(self.records)
         self.ran.update(record.id for record in self.records.values() if is_running(record))
         if is_first_poll:

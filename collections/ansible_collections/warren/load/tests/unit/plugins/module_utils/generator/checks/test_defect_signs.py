@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import ABSENT
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.generator.checks.defect_signs import commands, first_placement
+from ansible_collections.warren.load.plugins.module_utils.generator.checks.whole_history import WholeHistory
 from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
 from ansible_collections.warren.load.plugins.module_utils.records.run_names import service_name
 from ansible_collections.warren.load.plugins.plugin_utils.measure.defects import observe
@@ -44,7 +45,7 @@ def service(number, nodes, replicas=2, mode="replicated"):
     ],
 )
 def test_only_the_first_replicas_show_the_placement(later, counts):
-    found = first_placement(events_of([*service(1, "aa"), *later]), [], {})["placement"]
+    found = first_placement(WholeHistory(events_of([*service(1, "aa"), *later])), [], {})["placement"]
     assert (found["services"], found["spread"], found["containers"], found["nodes"]) == counts
 
 
@@ -58,7 +59,7 @@ def placement_state(workers, sizes, choose):
             own[node] += 1
             load[node] += 1
         events += service(number, map(str, nodes), len(nodes))
-    signs = first_placement(events_of(events), [], {})
+    signs = first_placement(WholeHistory(events_of(events)), [], {})
     return observe(Measurements(defect_signs=signs), {"workers_ready": workers}, ())["placement"].state
 
 
@@ -88,7 +89,7 @@ def test_least_load_and_chance_are_repairs(workers, sizes):
 def test_a_smaller_or_busier_worker_is_left_out(resources, foreign, equal):
     usual = {"cpu_cores": 4, "memory_bytes": 8}
     workers = [message("Node")(id="a", resources=usual), message("Node")(id="b", resources=usual | resources)]
-    found = first_placement(events_of([*service(1, "aa"), *service(2, "ab")]), workers, foreign)
+    found = first_placement(WholeHistory(events_of([*service(1, "aa"), *service(2, "ab")])), workers, foreign)
     assert (found["first_replicas"], found["placement"]["unequal"]) == (
         ({"a": 3, "b": 1}, 0) if equal else ({"a": 3}, 1)
     )

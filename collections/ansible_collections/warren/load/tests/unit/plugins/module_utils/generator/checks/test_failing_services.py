@@ -12,6 +12,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.generator.checks import failing_services
+from ansible_collections.warren.load.plugins.module_utils.generator.checks.whole_history import WholeHistory
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import await_containers, cleanup, create
 from ansible_collections.warren.load.plugins.module_utils.generator.polling.record_watch import Changes
@@ -46,7 +47,7 @@ def measure(folder, seconds, kept_for):
                 if now <= (n + 1) * LIFE + kept_for(n)
             ]
             changes.take(records, now)
-    return failing_services.measure(list(journal.read(folder / "journal.jsonl")), records, seconds)
+    return failing_services.measure(WholeHistory(journal.read(folder / "journal.jsonl")), records, seconds)
 
 
 def test_records_that_stay_are_leaked(tmp_path):

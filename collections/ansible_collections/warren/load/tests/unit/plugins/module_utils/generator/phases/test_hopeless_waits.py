@@ -14,6 +14,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.generator.checks import defect_signs
+from ansible_collections.warren.load.plugins.module_utils.generator.checks.whole_history import WholeHistory
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import await_containers, create, runner
 from ansible_collections.warren.load.plugins.module_utils.generator.phases.faults import replacements
@@ -89,7 +90,7 @@ def test_a_node_that_never_existed_is_the_stated_cause_and_no_placement(run_phas
     assert (ran.measurements["missing"], ran.measurements["placement"]) == ([f"{NEVER_LISTED}."], {})
     assert ran.measurements["stray"] == 1
     events = list(journal.read(ran.reporter.journal.path))
-    assert defect_signs.first_placement(events, cluster.nodes, {}).placement.containers == 0
+    assert defect_signs.first_placement(WholeHistory(events), cluster.nodes, {}).placement.containers == 0
 
 
 def test_hollow_workers_get_no_time_to_pull_an_image(wait_for):
