@@ -256,7 +256,7 @@ def main() -> None:
         "cleanup",
         cleanup.run,
         cleanup.Options,
-        reads_journal=WholeHistory.of,
+        follower=WholeHistory,
         changing=("probes_removed", "services_deleted", "containers_purged"),
         would_change=("services_left", "containers_left"),
         renews_claim=False,

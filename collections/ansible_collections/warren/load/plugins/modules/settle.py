@@ -106,7 +106,7 @@ from ..module_utils.generator.phases.runner import run_phase
 
 
 def main() -> None:
-    run_phase("settle", settle.run, settle.Options, reads_journal=WholeHistory.of, changing=("deleted",))
+    run_phase("settle", settle.run, settle.Options, follower=WholeHistory, changing=("deleted",))
 
 
 if __name__ == "__main__":

@@ -21,13 +21,14 @@ from . import events as ev
 from .journal import Tail
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Iterator
     from pathlib import Path
 
     from .journal import Journal
 
 RECENT_SERVICES = 500  # this many deleted services are remembered, because a lagging manager may still list them
 RECENT_RECORDS = 1000  # likewise for container records, in addition to as many as one poll has returned
+EVENTS_AT_ONCE = 200
 MAX_DISORDER = 1.0  # if an event is this many seconds older than the one before it, the clock was set back
 
 _digests: weakref.WeakKeyDictionary[Journal, Digest] = weakref.WeakKeyDictionary()
@@ -62,8 +63,14 @@ def digest_of(journal: Journal, shown: Iterable[str] = ()) -> Digest:
     return digest
 
 
+def first_read(journal: Journal, follower: type[Follower] | None = None) -> Iterator[None]:
+    """Begin the journal's digest. Yield after every few events, so that the caller can do other work."""
+    digest = _digests[journal] = Digest(journal.path, follower=follower() if follower else None)
+    return digest.read()
+
+
 def follower_of(journal: Journal, kind: type[_Follower]) -> _Follower:
-    """Return a follower that has had all of the journal's events. To save a read, call this before digest_of()."""
+    """Return a follower that has had all of the journal's events. Unless first_read() began it, that takes a read."""
     if journal not in _digests or not isinstance(_digests[journal].follower, kind):
         _digests[journal] = Digest(journal.path, follower=kind())
     return t.cast(_Follower, digest_of(journal).follower)
@@ -136,7 +143,14 @@ class Digest:
 
     def catch_up(self) -> None:
         """Take in the events that were written since the last call."""
-        for event in self._tail.read():
+        for _slice in self.read():
+            pass
+
+    def read(self) -> Iterator[None]:
+        """Like catch_up(), but yield after every few events."""
+        for count, event in enumerate(self._tail.read(), start=1):
+            if not count % EVENTS_AT_ONCE:
+                yield
             now = event.t
             if self._last_time - now > MAX_DISORDER:  # the ledger must see that, even if the event is not kept
                 marker = ev.Event()

@@ -29,13 +29,13 @@ def rows(history: WholeHistory) -> list[ServiceRow]:
     return [service_row(log) for log in history.run.logs.by_id.values() if log.ids]
 
 
-def add_earlier(history: WholeHistory, nodes: Collection[str] | None, reporter: Reporter) -> None:
-    """Add the uneventful services that went long ago to the module's result. ``nodes`` is as for RunHistory."""
+def add_earlier(history: WholeHistory, nodes: Collection[str] | None, reporter: Reporter) -> Iterator[None]:
+    """Add the uneventful services that went long ago to the result, in slices. ``nodes`` is as for RunHistory."""
     parts, count = _parts(history, nodes), 0
     for part in parts:
         count += len(part.containers.records.came)
         if count > MAX_IN_RESULT:
-            _write(itertools.chain([part], parts), reporter)
+            yield from _write(itertools.chain([part], parts), reporter)
             return
         part.add_to(reporter.returned.containers, reporter.returned._reported)
 
@@ -53,11 +53,13 @@ def _parts(history: WholeHistory, nodes: Collection[str] | None) -> Iterator[Ear
         )
 
 
-def _write(parts: Iterator[EarlierContainers], reporter: Reporter) -> None:
+def _write(parts: Iterator[EarlierContainers], reporter: Reporter) -> Iterator[None]:
     path = reporter.run_dir / EARLIER_FILE
     reporter.returned._earlier = True
     try:
         with gzip.open(path, "wt", compresslevel=6, encoding="utf-8") as file:
-            file.writelines(json.dumps(part) + "\n" for part in parts)
+            for part in parts:
+                file.write(json.dumps(part) + "\n")
+                yield
     except OSError as error:
         reporter.record_write_error(f"{path} could not be written ({error.strerror})")

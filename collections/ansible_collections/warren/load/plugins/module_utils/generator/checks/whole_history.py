@@ -27,7 +27,7 @@ if t.TYPE_CHECKING:
 
     from ...records.journal import Journal
 
-SERVICES_PER_BLOCK = 500
+SERVICES_PER_BLOCK = 50  # few enough that the repetitions of an id in a block's report are within gzip's window
 
 
 class Block(t.NamedTuple):

@@ -131,12 +131,9 @@ class Reporter:
         """Restart the countdown to the deadline. Used by phases that should time out only when progress stops."""
         self._lease.extend()
 
-    @contextlib.contextmanager
-    def off_the_clock(self) -> Iterator[None]:
-        """Postpone the deadline by the time that the block takes. That of reading a long journal is not Warren's."""
-        began = time.monotonic()
-        yield
-        self._lease.postpone(time.monotonic() - began)
+    def postpone(self, seconds: float) -> None:
+        """Leave so many seconds out of the phase's time."""
+        self._lease.postpone(seconds)
 
     def allow_extra(self, seconds: float) -> None:
         """Raise the limit on the total time of a phase that keeps extending its deadline."""

@@ -31,6 +31,7 @@ from ..polling.retries import Query, Retries
 from ..removal import added_nodes
 from ..removal.leftovers import UNDECIDED, UNTOUCHED, count_fates
 from ..removal.purge import WRITE_DEADLINE, Cleanup, suppress_container_reports, why_left
+from .long_work import in_slices
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection
@@ -151,8 +152,10 @@ async def _inspect(
     if _takes_measurements(options):
         reporter.returned._reported = checks.reported_running(hollow=not options.tell_containers)
     if options.tell_containers:
-        with reporter.off_the_clock():
-            container_report.add_earlier(checks.history, _listed_nodes(checks), reporter)
+        adding = container_report.add_earlier(checks.history, _listed_nodes(checks), reporter)
+        await in_slices(
+            cluster, None if options.check_mode else options.run_id, reporter, "listing the containers", adding
+        )
 
 
 async def _clean_up(cluster: Cluster, cleanup: Cleanup, options: Options, reporter: Reporter) -> CleanupResult:

@@ -35,7 +35,7 @@ from ...api.message_classes import PROTOBUF_IMPORT_ERROR
 from ...node import symptoms
 from ...node.state import state_folder
 from ...records import journal
-from ...records.digest import digest_of
+from ...records.digest import Follower, first_read
 from ...records.events import Begins, Ended
 from ...records.record import ABSENT
 from ...records.step import StepRecord
@@ -49,6 +49,7 @@ from ..polling.observing import in_background, most_frequent
 from ..polling.record_watch import watch_nodes, watch_records
 from ..polling.retries import Retries
 from .arguments import RUN, Arguments, spec_of
+from .long_work import in_slices
 
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Coroutine, Mapping
@@ -196,7 +197,7 @@ def run_phase(
     changing: tuple[str, ...] = (),
     would_change: tuple[str, ...] = (),
     renews_claim: bool = True,
-    reads_journal: Callable[[journal.Journal], object] = digest_of,
+    follower: type[Follower] | None = None,
     **refinements: Mapping[str, object],
 ) -> None:
     """Run the coroutine function ``phase`` as the main function of an Ansible module, and exit the module.
@@ -211,7 +212,7 @@ def run_phase(
     The run's exclusive claim on the cluster is renewed while the phase runs. Pass ``renews_claim=False`` if the phase
     renews and releases that claim itself.
 
-    ``reads_journal`` does that before the phase begins, so that no call or deadline waits for a long journal.
+    The journal is read before the phase begins, so that no call waits for that. A ``follower`` shares this read.
 
     The module returns a StepRecord.
     """
@@ -234,15 +235,17 @@ def run_phase(
             reporter.limits = parse_limits(params["limits"] or {})
             journaled = options.journaled() if hasattr(options, "journaled") else dataclasses.asdict(options)
             reporter.event(Begins(step=step, options=journaled))
-            with reporter.off_the_clock():
-                reads_journal(reporter.journal)
             # If the cluster is about to be discarded, nothing will restart a stopped manager, so do not wait.
             retries = Retries(reporter, patient=not params.get("discard"))
             async with await retries(lambda: connect(params)) as cluster:
+                claimed_for = None if module.check_mode else params["run_id"]
+                await in_slices(
+                    cluster, claimed_for, reporter, "reading the journal", first_read(reporter.journal, follower)
+                )
                 watching = params.get("watch_containers")
                 async with (
                     stopping_when_told(reporter),
-                    renewing(cluster, params["run_id"] if renews_claim and not module.check_mode else None),
+                    renewing(cluster, claimed_for if renews_claim else None),
                     withdrawal.watching(cluster, reporter, adds_nodes=params.get("dimension") == "nodes")
                     if renews_claim
                     else contextlib.nullcontext(),
