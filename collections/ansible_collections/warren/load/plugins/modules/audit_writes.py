@@ -112,7 +112,7 @@ from ..module_utils.generator.phases.runner import run_phase
 
 
 def main() -> None:
-    run_phase("audit_writes", audit_writes.run, audit_writes.Options)
+    run_phase("audit_writes", audit_writes.run, audit_writes.Options, follower=audit_writes.Omissions)
 
 
 if __name__ == "__main__":

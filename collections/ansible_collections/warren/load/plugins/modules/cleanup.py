@@ -197,6 +197,8 @@ containers:
       deleted.
     - C(records) has three times for each container. C(came) is when its record appeared, C(ended) is when the container
       had ended, and C(ran) is when it was last seen running.
+    - After a long soak, most services that were replaced without incident are in C(earlier-containers.jsonl.gz) in the
+      run's folder instead.
     - C(nodes) lists the nodes on which the containers were last seen.
     - Times are Unix times, or null if unknown. C(unreadable) counts the damaged lines of the run's journal.
   returned: with O(tell_containers)

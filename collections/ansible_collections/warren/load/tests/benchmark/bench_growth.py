@@ -44,6 +44,7 @@ RUN_ID = "20261123-120102-4f1a"
 SERVICES, REPLICAS, RATE = 50, 3, 20.0
 FACTOR = 10
 CPU_RATIO = 1.5 * FACTOR
+PACKED = 400  # bytes for each replaced service in the final checks
 SLACK = 2 << 20  # bytes by which the allocator alone moves a peak
 CLEAR_REFS = Path("/proc/self/clear_refs")
 
@@ -53,7 +54,7 @@ class Workload(t.NamedTuple):
 
     prepare: t.Callable[[Path, float], t.Callable[[], object]]
     seconds: float
-    bytes_per_second: float = 0.0  # of its compact samples
+    bytes_per_second: float = 0.0  # for its samples, and for computing their statistics at the end
 
 
 def step(warren, folder, phase, options, deadline=None, *, watching=False):
@@ -122,7 +123,7 @@ WORKLOADS = {
     "hold with crashes": Workload(
         on_load(hold, lambda _folder, seconds: hold.Options(RUN_ID, seconds, REPLICAS, IMAGE), crash_every=5), 600
     ),
-    "latency": Workload(on_load(latency, calling, watching=True, crash_every=5), 60, 400 * RATE),
+    "latency": Workload(on_load(latency, calling, watching=True, crash_every=5), 60, 750 * RATE),
     "throughput": Workload(
         on_load(
             throughput,
@@ -132,9 +133,10 @@ WORKLOADS = {
             watching=True,
         ),
         0.5,
+        650 * 8000,
     ),
     "settle": Workload(on_load(settle, lambda _folder, seconds: settle.Options(RUN_ID, seconds)), 300),
-    "probe": Workload(on_load(probe, lambda _folder, seconds: probe.Options(RUN_ID, seconds)), 60),
+    "probe": Workload(on_load(probe, lambda _folder, seconds: probe.Options(RUN_ID, seconds)), 60, 320 * 60),
     "recovery": Workload(
         on_load(
             recovery,
@@ -151,12 +153,14 @@ WORKLOADS = {
         on_load(scale, lambda *_: scale.Options(RUN_ID, "5", interval=1), crash_every=1, stuck=True), 30
     ),
     "latency after a soak": Workload(after_soak(latency, calling(None, 1)), 600),
-    "cleanup after a soak": Workload(after_soak(cleanup, cleanup.Options(RUN_ID, _stop_timeout=1)), 600),
+    "cleanup after a soak": Workload(
+        after_soak(cleanup, cleanup.Options(RUN_ID, _stop_timeout=1)), 600, PACKED * SERVICES / 20
+    ),
     "cleanup after a soak of real workers": Workload(
-        after_soak(cleanup, cleanup.Options(RUN_ID, _stop_timeout=1, tell_containers=True)), 600
+        after_soak(cleanup, cleanup.Options(RUN_ID, _stop_timeout=1, tell_containers=True)), 600, PACKED * SERVICES / 20
     ),
     "sampler": Workload(lasting_nodes.sampling, 600),
-    "summary of the samples": Workload(lasting_nodes.collecting, 600),
+    "summary of the samples": Workload(lasting_nodes.collecting, 600, 1400),
     "profiler": Workload(lasting_nodes.profiling_a_load, 600),
     "containerd's events": Workload(lasting_nodes.containerd_watch, 3600),
     "hollow worker": Workload(lasting_nodes.hollow_worker, 1800),

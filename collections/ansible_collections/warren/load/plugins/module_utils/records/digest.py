@@ -171,7 +171,7 @@ class Digest:
         if isinstance(event, ev.CreateSent):
             self._creates.setdefault(event.service, []).append(number)
             self._forget_oldest()  # not earlier, because one poll writes several events
-        elif isinstance(event, ev.CreateOutcome) and event.id and event.service in self._creates:
+        elif isinstance(event, ev.Created) and event.id and event.service in self._creates:
             service = self._service(event.id)
             service.name = event.service
             service.events += [*self._creates.pop(service.name), number]

@@ -6,6 +6,7 @@
 import contextlib
 import gzip
 import zlib
+from collections import defaultdict
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -30,8 +31,14 @@ def _copy(run: Run) -> Path:
 def fetch(run: Run, host: StageHost, cleanup: Result) -> None:
     """Copy the file, if the cleanup's result names one. completed() reports a failure."""
     if cleanup.get("_earlier"):
-        with contextlib.suppress(AnsibleError, OSError):
+        ids_by_node = defaultdict[str, list[str]](list)
+        with contextlib.suppress(AnsibleError, *UNREADABLE):
             host.files().get(f"{run.work_dir}/{EARLIER_FILE}", _copy(run))
+            for part in _parts(run):
+                for container, (node, _ran, _ended) in part.reported.containers.items():
+                    ids_by_node[node].append(container)
+        for node, ids in ids_by_node.items():
+            run.state.earlier_containers[node or "-"] = ids
 
 
 def _parts(run: Run) -> Iterator[EarlierContainers]:
@@ -57,9 +64,5 @@ def completed(run: Run, cleanup: Returned) -> Returned:
 
 def ids_on(run: Run, name: str) -> list[str]:
     """Return the containers in the file, except those that are known to be on another host than ``name``."""
-    ids: list[str] = []
-    hosts = run.nodes.hosts
-    with contextlib.suppress(*UNREADABLE):  # completed() reports it
-        for part in _parts(run) if run.state.cleanup.get("_earlier") else ():
-            ids += (key for key, (node, *_times) in part.reported.containers.items() if hosts.get(node, name) == name)
-    return ids
+    by_node, hosts = run.state.earlier_containers, run.nodes.hosts
+    return [container for node in by_node if hosts.get(node, name) == name for container in by_node[node]]

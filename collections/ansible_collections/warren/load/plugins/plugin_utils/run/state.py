@@ -317,6 +317,7 @@ class RunState:
         self.faults = FileMapping[TargetedFault](load / "faults")
         self.kills = FileMapping[Result](load / "kills")  # by step, the containers that it chose
         self.container_kinds = FileMapping[dict[str, list[int]]](load / "container-kinds")  # see own_commands.py
+        self.earlier_containers = FileMapping[list[str]](load / "earlier-containers")  # their ids, by node
         self.endings = FileMapping[Ending](load / "endings")  # by node, if it did not stop cleanly
         self.unkept_logs = FileMapping[str](load / "unkept-logs")  # by host, the reason
         self.errors = FileMapping[Error](load / "errors")

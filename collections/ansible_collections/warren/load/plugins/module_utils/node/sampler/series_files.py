@@ -79,7 +79,8 @@ def read_series(path: str, on_unreadable: Callable[[str], None] = _ignore) -> di
             continue
         series.absent = False
         series.times.append(timestamp)
-        series.identities.append(process)
+        # A soak has a sample for every second, so those of one process share its identity.
+        series.identities.append(series.identities[-1] if series.identities[-1:] == [process] else process)
         series.rss.append(rss_bytes)
         series.private.append(private_bytes)
         series.cpu.append(cpu_seconds)

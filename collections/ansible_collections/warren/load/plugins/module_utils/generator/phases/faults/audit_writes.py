@@ -7,12 +7,13 @@
 from __future__ import annotations
 
 import dataclasses
+import itertools
 import time
 import typing as t
 
 from ....api.cluster import ENQUEUE_SLACK, ENQUEUE_TIMEOUT
 from ....api.schema import message
-from ....records import journal
+from ....records.digest import follower_of
 from ....records.figures import Figure
 from ....records.measurements.faults import AuditWritesResult
 from ....records.run_names import run_id_of, run_id_of_failing
@@ -25,8 +26,12 @@ from ...polling.observing import check_run_id
 from ...polling.retries import Retries
 
 if t.TYPE_CHECKING:
+    from collections.abc import Iterable
+
     from ....api.cluster import Cluster
+    from ....records.events import Event
     from ....records.messages import ServiceRecord
+    from ...checks.writes import WrittenService
     from ...engine.reporter import Reporter
 
 LEADER_PATIENCE = 30.0  # maximum seconds to wait for a leader to acknowledge a write
@@ -44,15 +49,34 @@ class Options:
         check_run_id(self.run_id)
 
 
+class Omissions:
+    """Counts what the journal's digest lacks: damaged lines, and services that were created and deleted long ago."""
+
+    def __init__(self) -> None:
+        self.unreadable = UnreadableTally()
+        self.forgotten = 0
+
+    def apply(self, event: Event) -> None:
+        """The digest keeps the events."""
+
+    def damaged(self, line: str) -> None:
+        self.unreadable.add("journal.jsonl", line)
+
+    def forget(self, service_id: str) -> None:
+        self.forgotten += 1
+
+
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> AuditWritesResult:
     """Compare the journal with the leader's service list. Return the ``audit_writes`` module's measurements."""
-    damaged = UnreadableTally()
-    ledger = Ledger(journal.read(reporter.run_dir / "journal.jsonl", damaged.callback_for("journal.jsonl")))
+    damaged = follower_of(reporter.journal, Omissions).unreadable
 
     def is_of_load(name: str) -> bool:  # the steps that create probes and canaries check those
         return options.run_id in (run_id_of(name), run_id_of_failing(name))
 
-    journaled = [service for name, service in ledger.by_name.items() if is_of_load(name)]
+    def services_of_load(shown: Iterable[str] = ()) -> list[WrittenService]:
+        return [service for name, service in Ledger.of(reporter.journal, shown).by_name.items() if is_of_load(name)]
+
+    journaled = services_of_load()
     if not journaled:
         raise ValueError(
             f"the journal in {reporter.run_dir} has no creates of run {options.run_id}: run the create phase first"
@@ -73,14 +97,16 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> AuditWr
 
     services = await ConfirmedList().read(fetch)
     listed = [(service.name, service.id) for service in services if is_of_load(service.name)]
+    journaled = services_of_load(itertools.chain.from_iterable(listed))
+    forgotten = follower_of(reporter.journal, Omissions).forgotten  # none of them is listed, as it should be
     outcome = write_audit.compare(journaled, listed, SETTLE_SECONDS)
+    outcome = dataclasses.replace(outcome, acknowledged=outcome.acknowledged + forgotten)
     reporter.problems.extend(write_audit.sentences(outcome))
     measured = AuditWritesResult(manager=answer.manager, listed=len(services))
     measured |= write_audit.measurements(outcome)
     verdict = "all as acknowledged" if outcome.kept else f"{outcome.broken} are not as acknowledged"
-    reporter.progress(
-        len(journaled), len(journaled), "writes", f"{len(journaled)} creates checked, {verdict}", now=True
-    )
+    total = len(journaled) + forgotten
+    reporter.progress(total, total, "writes", f"{total} creates checked, {verdict}", now=True)
     if damaged.rows():
         # An unreadable journal line may have recorded a create that was later lost, so mark the count as incomplete.
         broken = Figure(value=outcome.broken, unit="creations", low=None, high=None, n=1)

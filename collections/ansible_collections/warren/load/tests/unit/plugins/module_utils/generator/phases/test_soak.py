@@ -26,6 +26,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.phases impor
     latency,
     long_work,
 )
+from ansible_collections.warren.load.plugins.module_utils.generator.phases.faults import audit_writes
 from ansible_collections.warren.load.plugins.module_utils.generator.polling import record_watch
 from ansible_collections.warren.load.plugins.module_utils.records import digest, events, journal
 from ansible_collections.warren.load.plugins.module_utils.records.run_containers import EARLIER_FILE
@@ -100,6 +101,16 @@ def test_a_reply_with_a_forgotten_service_is_wrong(tmp_path):
     warren.timed_answer = lambda _method: message("ListServicesResponse")(services=[first, *warren.services.values()])
     measured, _reporter = step(warren, tmp_path, latency, latency.Options(RUN_ID, ["ListServices"], window=1, calls=10))
     assert measured.replies.examples == [f"ListServices returned {first.name}, which was deleted"]
+
+
+def test_the_audit_of_writes_counts_and_checks_the_forgotten_services(tmp_path):
+    warren, first = soaked(tmp_path)
+    warren.services[first.id] = first
+    read = warren.read
+    warren.read = lambda method, request=None, **_where: read(method, request)
+    measured, _reporter = step(warren, tmp_path, audit_writes, audit_writes.Options(RUN_ID))
+    assert measured.acknowledged == SERVICES * (CYCLES + 1)
+    assert measured.examples == {"undeleted": [first.name]}
 
 
 def judged(warren, folder, lines):
