@@ -2,84 +2,21 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Record the ids of a run's containers in the journal, because a container can outlive Warren's record of it."""
+"""Sort the containers in a journal by service. A container can outlive Warren's record of it."""
 
 from __future__ import annotations
 
 import dataclasses
 import math
-import os
-import time
 import typing as t
-from collections.abc import Sequence
 
 from . import events as ev
-from . import journal
-from .digest import digest_of
-from .figures import Moment, Whole
-from .record import ABSENT, Record
-from .run_names import is_run_id, run_id_of_failing
+from .record import ABSENT
+from .run_containers import ServiceRow
+from .run_names import run_id_of_failing
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable
-
-    from .journal import Journal
-    from .messages import ContainerRecord
-
-# The cleanup playbook keeps its journal in this folder. It lists containers that appeared after a run was killed.
-CLEANUP = "cleanup"
-
-
-class ServiceRow(Record):
-    """A ServiceLog as the cleanup returns it. A Unix time is None if it is unknown, or has not come."""
-
-    id: str = ABSENT
-    name: str = ABSENT
-    sent: Moment = ABSENT  # when the create was sent
-    replicas: Whole = ABSENT
-    deleted: Moment = ABSENT
-    ids: Sequence[str] = ABSENT
-    running: Sequence[tuple[float, int]] = ABSENT
-    probe: bool = ABSENT
-    failing: bool = ABSENT  # whether its containers are expected to fail
-    rollouts: Sequence[tuple[float, Moment, int]] = ABSENT
-    retired: Sequence[str] = ABSENT
-
-
-class Journaling(t.Protocol):
-    """The part of a Reporter that this file uses. Importing Reporter would send the load engine to every worker."""
-
-    phase: str
-    journal: Journal
-
-
-class ContainerRecorder:
-    """Records each of the run's container ids in a journal, the first time that a poll returns the container.
-
-    ``into`` is the journal to write to. The default is the phase's own journal.
-    """
-
-    def __init__(self, reporter: Journaling, into: journal.Journal | None = None) -> None:
-        self._phase = reporter.phase
-        self._journal = into or reporter.journal
-        self._known_ids = set(digest_of(self._journal).nodes)
-
-    def forget(self, ids: Iterable[str]) -> None:
-        """Forget containers that went long ago. One that returns is journaled again, which readers allow for."""
-        self._known_ids.difference_update(ids)
-
-    def take(self, records: Iterable[ContainerRecord], at: float | None = None) -> None:
-        """Write the ids of newly seen containers to the journal. ``at`` is the Unix time of the poll (default: now)."""
-        ids_by_service: dict[str, list[str]] = {}
-        ids_by_node: dict[str, list[str]] = {}
-        for record in records:
-            if record.id not in self._known_ids:
-                self._known_ids.add(record.id)
-                ids_by_service.setdefault(record.service_id, []).append(record.id)
-                ids_by_node.setdefault(record.node_id, []).append(record.id)
-        if ids_by_service:
-            polled_at = round(time.time(), 3) if at is None else at
-            self._journal.write(self._phase, ev.ContainersSeen(of=ids_by_service, on=ids_by_node, at=polled_at))
 
 
 def service_histories(events: Iterable[ev.Event]) -> list[ServiceRow]:
@@ -169,16 +106,3 @@ class ServiceLogs:
         if service_id not in self.by_id:
             self.by_id[service_id] = ServiceLog(service_id)
         return self.by_id[service_id]
-
-
-def ids_by_run(runs_dir: str) -> dict[str, list[str]]:
-    """Return the container ids of every run that has a journal under ``runs_dir``, by run id."""
-    names = sorted(filter(is_run_id, os.listdir(runs_dir))) if os.path.isdir(runs_dir) else []
-    names.append(CLEANUP)
-    ids = {name: _container_ids(os.path.join(runs_dir, name, "journal.jsonl")) for name in names}
-    return {name: run_ids for name, run_ids in ids.items() if run_ids}
-
-
-def _container_ids(path: str) -> list[str]:
-    polls = (event for event in journal.read(path) if isinstance(event, ev.ContainersSeen))
-    return list(dict.fromkeys(container for poll in polls for ids in poll.of.values() for container in ids))

@@ -8,14 +8,29 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Mapping, Sequence
 
-from .container_ids import ServiceRow
-from .figures import Moment
+from .figures import Moment, Whole
 from .record import ABSENT, Record
 from .unreadable import Unreadable
 
 EARLIER_FILE = "earlier-containers.jsonl.gz"  # in the run's folder, with an EarlierContainers on each line
 
 Period = tuple[float, t.Optional[float]]  # its end is None if it never ended
+
+
+class ServiceRow(Record):
+    """A ServiceLog as the cleanup returns it. A Unix time is None if it is unknown, or has not come."""
+
+    id: str = ABSENT
+    name: str = ABSENT
+    sent: Moment = ABSENT  # when the create was sent
+    replicas: Whole = ABSENT
+    deleted: Moment = ABSENT
+    ids: Sequence[str] = ABSENT
+    running: Sequence[tuple[float, int]] = ABSENT
+    probe: bool = ABSENT
+    failing: bool = ABSENT  # whether its containers are expected to fail
+    rollouts: Sequence[tuple[float, Moment, int]] = ABSENT
+    retired: Sequence[str] = ABSENT
 
 
 class ContainerTimes(Record):

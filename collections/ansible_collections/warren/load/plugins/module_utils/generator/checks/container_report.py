@@ -17,7 +17,7 @@ from . import reported
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterator
 
-    from ...records.container_ids import ServiceRow
+    from ...records.run_containers import ServiceRow
     from ..engine.reporter import Reporter
     from .whole_history import WholeHistory
 

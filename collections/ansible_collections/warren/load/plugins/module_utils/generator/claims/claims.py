@@ -17,6 +17,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import dataclasses
+import time
 import typing as t
 
 from ...api.cluster import require_name
@@ -28,15 +29,17 @@ from ..polling.observing import Observer, nanoseconds
 from .claim import RENEWAL_INTERVAL, Claim
 
 if t.TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Collection, Iterable
+    from collections.abc import AsyncIterator, Collection, Iterable, Iterator
 
     from ...api.cluster import Cluster
     from ...records.messages import NodeRecord, ServiceRecord
+    from ..engine.reporter import Reporter
     from ..polling.retries import Retries
 
 IMAGE = "claim.invalid/warren-load:1"  # never pulled, because a claim's service has no replicas
 DEADLINE = 10.0  # timeout in seconds for creating or deleting a claim, including any leader changes
 RENEWAL_DEADLINE = 3.0  # timeout in seconds for a renewal call; short, because a phase waits for it before ending
+UNNOTICED = 2.0  # seconds of work that need no renewal and no progress
 MAX_TIMESTAMP = 1e11  # the largest Unix time accepted in a claim; some platforms cannot format larger ones
 _ENV_PREFIX = "WARREN_LOAD_"
 
@@ -167,6 +170,22 @@ async def renewing(cluster: Cluster, run_id: str | None) -> AsyncIterator[None]:
     finally:
         stop.set("the phase is over")
         await task
+
+
+async def in_slices(
+    cluster: Cluster, run_id: str | None, reporter: Reporter, text: str, work: Iterator[object]
+) -> None:
+    """Exhaust ``work``, which may take minutes after a long soak, while renewing the claim and showing progress.
+
+    The phase's deadline is postponed by that time, which is not Warren's.
+    """
+    began = time.monotonic()
+    if any(time.monotonic() - began > UNNOTICED for _slice in work):
+        async with renewing(cluster, run_id):
+            for _slice in work:
+                reporter.progress(0, 0, "", f"{text} for {time.monotonic() - began:.0f} s")
+                await asyncio.sleep(0)
+    reporter.postpone(time.monotonic() - began)
 
 
 async def release(cluster: Cluster, service_ids: Iterable[str], retries: Retries) -> None:

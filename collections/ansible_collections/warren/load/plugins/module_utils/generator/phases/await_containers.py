@@ -15,9 +15,8 @@ from collections import Counter, defaultdict
 
 from ...api.errors import WarrenError
 from ...records import defaults
-from ...records.container_ids import ServiceLogs
 from ...records.digest import digest_of
-from ...records.events import Capped, Created, CreateSent, Event, WorkersReady
+from ...records.events import Capped, Created, CreateSent, Event, RolloutBegins, WorkersReady
 from ...records.figures import Spread
 from ...records.measurements.services import AwaitResult, IgnoredReports, Scheduler, TimelineRow, is_multiplied
 from ...records.record import ABSENT, NULL
@@ -495,8 +494,9 @@ async def _read_initial_state(cluster: Cluster, options: Options, reporter: Repo
     observer, retries = Observer(cluster), Retries(reporter)
     events = digest_of(reporter.journal).events
     awaited = _Services(events, options)
-    logs, with_containers = ServiceLogs(events).by_id.values(), digest_of(reporter.journal).services_with_containers()
-    rollout_sizes = {log.id: log.rollouts[-1].replicas for log in logs if log.id in with_containers and log.rollouts}
+    with_containers = digest_of(reporter.journal).services_with_containers()
+    rollouts = (event.replicas for event in events if isinstance(event, RolloutBegins))
+    rollout_sizes = {key: size for sizes in rollouts for key, size in sizes.items() if key in with_containers}
     listed_at = time.time()
     services = await retries(observer.services)
     await lost_writes.record_lost_writes(cluster, reporter, {service.id for service in services}, listed_at)

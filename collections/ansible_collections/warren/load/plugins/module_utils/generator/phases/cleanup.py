@@ -23,7 +23,7 @@ from ...text.units import pluralize
 from ..checks import canaries, container_report, read_back
 from ..checks.final_checks import FinalChecks
 from ..checks.whole_history import WholeHistory
-from ..claims.claims import release, renewing
+from ..claims.claims import in_slices, release, renewing
 from ..polling import withdrawal
 from ..polling.observing import check_positive, check_run_id, is_running
 from ..polling.record_watch import Changes
@@ -31,7 +31,6 @@ from ..polling.retries import Query, Retries
 from ..removal import added_nodes
 from ..removal.leftovers import UNDECIDED, UNTOUCHED, count_fates
 from ..removal.purge import WRITE_DEADLINE, Cleanup, suppress_container_reports, why_left
-from .long_work import in_slices
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection

@@ -40,7 +40,7 @@ from ...records.events import Begins, Ended
 from ...records.record import ABSENT
 from ...records.step import StepRecord
 from ...text import masking, untrusted
-from ..claims.claims import renewing
+from ..claims.claims import in_slices, renewing
 from ..engine.loop import Stop, run
 from ..engine.reporter import Reporter, parse_limits
 from ..libraries import lacking
@@ -49,7 +49,6 @@ from ..polling.observing import in_background, most_frequent
 from ..polling.record_watch import watch_nodes, watch_records
 from ..polling.retries import Retries
 from .arguments import RUN, Arguments, spec_of
-from .long_work import in_slices
 
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Coroutine, Mapping

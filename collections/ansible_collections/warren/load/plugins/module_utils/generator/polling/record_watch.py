@@ -27,7 +27,6 @@ from ...api.timers import HEARTBEAT
 from ...records import events as ev
 from ...records import journal
 from ...records.audit import PollingCost
-from ...records.container_ids import ContainerRecorder
 from ...records.digest import RECENT_RECORDS, digest_of
 from ...records.run_containers import ContainerTimes
 from ...records.run_names import run_id_of, run_id_of_failing
@@ -66,6 +65,35 @@ def watched_records(records: Iterable[ContainerRecord], run_id: str) -> list[Con
     """Return the records whose changes a run journals: those of its load, including the failing services."""
     run_of = functools.cache(lambda name: run_id_of(name) or run_id_of_failing(name))
     return [record for record in records if run_of(record.service_name) == run_id]
+
+
+class ContainerRecorder:
+    """Records each of the run's container ids in a journal, the first time that a poll returns the container.
+
+    ``into`` is the journal to write to. The default is the phase's own journal.
+    """
+
+    def __init__(self, reporter: Reporter, into: journal.Journal | None = None) -> None:
+        self._phase = reporter.phase
+        self._journal = into or reporter.journal
+        self._known_ids = set(digest_of(self._journal).nodes)
+
+    def forget(self, ids: Iterable[str]) -> None:
+        """Forget containers that went long ago. One that returns is journaled again, which readers allow for."""
+        self._known_ids.difference_update(ids)
+
+    def take(self, records: Iterable[ContainerRecord], at: float | None = None) -> None:
+        """Write the ids of newly seen containers to the journal. ``at`` is the Unix time of the poll (default: now)."""
+        ids_by_service: dict[str, list[str]] = {}
+        ids_by_node: dict[str, list[str]] = {}
+        for record in records:
+            if record.id not in self._known_ids:
+                self._known_ids.add(record.id)
+                ids_by_service.setdefault(record.service_id, []).append(record.id)
+                ids_by_node.setdefault(record.node_id, []).append(record.id)
+        if ids_by_service:
+            polled_at = round(time.time(), 3) if at is None else at
+            self._journal.write(self._phase, ev.ContainersSeen(of=ids_by_service, on=ids_by_node, at=polled_at))
 
 
 class Changes:

@@ -30,13 +30,13 @@ from ...api.schema import message
 from ...api.timers import HEARTBEAT
 from ...api.worker_limits import PURGE_MARK
 from ...node.processes import supervision
-from ...records.container_ids import ContainerRecorder
 from ...records.digest import digest_of
 from ...records.events import CreateOutcome, Deleted, DeleteSent, Event, ReportsIgnored
 from ...records.run_names import run_id_of_canary, run_id_of_claim, run_id_of_probe, run_id_of_trial
 from ...text.units import pluralize
 from ..checks import lost_writes
 from ..polling.observing import Observer, in_background
+from ..polling.record_watch import ContainerRecorder
 from ..polling.retries import Retries
 from .leftovers import Leftovers
 from .timed_deletes import TimedDeletes

@@ -20,7 +20,6 @@ import typing as t
 from ...api import call_times
 from ...api.errors import NotFound, Unreachable, WarrenError, text_of
 from ...api.schema import message
-from ...records.container_ids import ContainerRecorder
 from ...records.digest import digest_of
 from ...records.events import Deleted, DeleteSent, Probed, ProbeSent
 from ...records.measurements import calls
@@ -29,6 +28,7 @@ from ...text.units import pluralize
 from ..checks import lost_writes
 from ..engine.recording import stalled_midway
 from ..polling.observing import nanoseconds
+from ..polling.record_watch import ContainerRecorder
 from ..workload import Kind
 from .probe_results import SUFFICIENT_PROBES, Probe, measurements, probe_times, probing_time
 

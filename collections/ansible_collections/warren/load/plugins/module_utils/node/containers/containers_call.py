@@ -7,10 +7,13 @@ from __future__ import annotations
 
 import contextlib
 import functools
+import os
 import time
 import typing as t
 
-from ...records.container_ids import ids_by_run
+from ...records import journal
+from ...records.events import ContainersSeen
+from ...records.run_names import is_run_id
 from ...records.sampling import Removal
 from ...records.unreadable import UnreadableTally
 from . import containerd, containers
@@ -29,6 +32,8 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "_sockets": {"type": "list", "elements": "str", "default": []},
 }
 REQUIRED_IF = [("orphans", True, ["known"])]
+# The cleanup playbook keeps its journal in this folder. It lists containers that appeared after a run was killed.
+CLEANUP = "cleanup"
 
 
 class _Params(t.TypedDict):
@@ -84,6 +89,19 @@ def clean(params: _Params, check_mode: bool, address: str = "") -> Removal:
         unreadable=unreadable.rows(),
         _running_at=running_at,
     )
+
+
+def ids_by_run(runs_dir: str) -> dict[str, list[str]]:
+    """Return the container ids of every run that has a journal under ``runs_dir``, by run id."""
+    names = sorted(filter(is_run_id, os.listdir(runs_dir))) if os.path.isdir(runs_dir) else []
+    names.append(CLEANUP)
+    ids = {name: _container_ids(os.path.join(runs_dir, name, "journal.jsonl")) for name in names}
+    return {name: run_ids for name, run_ids in ids.items() if run_ids}
+
+
+def _container_ids(path: str) -> list[str]:
+    polls = (event for event in journal.read(path) if isinstance(event, ContainersSeen))
+    return list(dict.fromkeys(container for poll in polls for ids in poll.of.values() for container in ids))
 
 
 def run(params: _Params, check_mode: bool) -> dict[str, object]:

@@ -21,11 +21,10 @@ from collections import defaultdict
 from itertools import accumulate, pairwise
 from statistics import median
 
-from ....module_utils.records.container_ids import ServiceRow
 from ....module_utils.records.figures import Figure, Spread
 from ....module_utils.records.measurements.containers import ContainerdOutage, Containers, Deaths
 from ....module_utils.records.measurements.tree import Measurements
-from ....module_utils.records.run_containers import RunContainers
+from ....module_utils.records.run_containers import RunContainers, ServiceRow
 from ....module_utils.records.sampling import Removal, SamplerResult, Watch
 from ....module_utils.records.unreadable import Unreadable
 from ....module_utils.stats.summaries import summary

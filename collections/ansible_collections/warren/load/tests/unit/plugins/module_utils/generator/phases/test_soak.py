@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.checks impor
     whole_history,
 )
 from ansible_collections.warren.load.plugins.module_utils.generator.checks.ledger import Ledger
+from ansible_collections.warren.load.plugins.module_utils.generator.claims.claims import in_slices
 from ansible_collections.warren.load.plugins.module_utils.generator.engine import loop
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import (
@@ -24,7 +25,6 @@ from ansible_collections.warren.load.plugins.module_utils.generator.phases impor
     create,
     hold,
     latency,
-    long_work,
 )
 from ansible_collections.warren.load.plugins.module_utils.generator.phases.faults import audit_writes
 from ansible_collections.warren.load.plugins.module_utils.generator.polling import record_watch
@@ -57,14 +57,16 @@ def step(warren, folder, phase, options):
     return loop.run(main)
 
 
-def soaked(folder, *, crash_every=0.0):
+def soaked(folder, *, crashes=False):
     """Return a Warren after a soak, and the first service that the soak replaced."""
     warren = LastingWarren()
     step(warren, folder, create, create.Options(RUN_ID, SERVICES, 2, IMAGE))
     first = next(iter(warren.services.values()))
-    warren.crash_every = crash_every
+    if crashes:
+        step(warren, folder, hold, hold.Options(RUN_ID, 10, 2, IMAGE))
+        warren.containers.popitem()
+        warren.start_container(next(reversed(warren.services.values())))
     step(warren, folder, hold, hold.Options(RUN_ID, 20 * CYCLES + 15, 2, IMAGE, churn=100, churn_interval=20))
-    warren.crash_every = 0.0
     return warren, first
 
 
@@ -138,14 +140,14 @@ def comparable(measured, told):
 @pytest.mark.parametrize("in_result", [10_000, 25])
 def test_the_cleanup_judges_the_forgotten_services_too(tmp_path, monkeypatch, in_result):
     monkeypatch.setattr(container_report, "MAX_IN_RESULT", in_result)
-    warren, _first = soaked(tmp_path, crash_every=70)
+    warren, _first = soaked(tmp_path, crashes=True)
     lines = (tmp_path / "journal.jsonl").read_bytes() + b"torn\n"
     measured, told, run = judged(warren, tmp_path / "compact", lines)
     monkeypatch.setattr(digest, "RECENT_SERVICES", 10_000)
     expected, told_in_full, _run = judged(warren, tmp_path / "full", lines)
     assert comparable(measured, told) == comparable(expected, told_in_full)
     assert measured.invariants.services == len(told.containers.services) == SERVICES * (CYCLES + 1)
-    assert measured.invariants.containers_ended == 3
+    assert measured.invariants.containers_ended == 1
     assert [row.count for row in measured.invariants.unreadable] == [1]
     in_module_result = {key for row in run.state.cleanup["containers"]["services"] for key in row["ids"]}
     in_file = earlier_containers.ids_on(run, "worker-1")
@@ -189,7 +191,7 @@ def test_polls_beside_timed_calls_are_not_kept(tmp_path):
 def test_long_work_shows_progress_and_postpones_the_deadline(tmp_path, virtual_clock):
     async def main(stop):
         with Reporter(tmp_path, "cleanup", 10, stop) as reporter:
-            await long_work.in_slices(LastingWarren(), RUN_ID, reporter, "reading", map(virtual_clock.sleep, [1] * 100))
+            await in_slices(LastingWarren(), RUN_ID, reporter, "reading", map(virtual_clock.sleep, [1] * 100))
             return reporter.time_left()
 
     assert loop.run(main) == pytest.approx(10, abs=0.1)

@@ -11,10 +11,9 @@ import types
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node.containers import container_specs
-from ansible_collections.warren.load.plugins.module_utils.records.container_ids import ServiceRow
 from ansible_collections.warren.load.plugins.module_utils.records.measurements.checks import DefectSigns
 from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
-from ansible_collections.warren.load.plugins.module_utils.records.run_containers import RunContainers
+from ansible_collections.warren.load.plugins.module_utils.records.run_containers import RunContainers, ServiceRow
 from ansible_collections.warren.load.plugins.module_utils.records.run_names import service_name
 from ansible_collections.warren.load.plugins.plugin_utils.measure.defects import observe
 from ansible_collections.warren.load.plugins.plugin_utils.run.load import own_commands
