@@ -18,6 +18,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.generator.checks.container_report import MAX_IN_RESULT
 from ansible_collections.warren.load.plugins.module_utils.generator.checks.whole_history import WholeHistory
 from ansible_collections.warren.load.plugins.module_utils.generator.engine import loop, status
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reporter import Reporter
@@ -43,7 +44,7 @@ from ansible_collections.warren.load.tests.support.virtual_clock import VirtualC
 RUN_ID = "20261123-120102-4f1a"
 SERVICES, REPLICAS, RATE = 50, 3, 20.0
 FACTOR = 10
-CPU_RATIO = 1.5 * FACTOR
+CPU_RATIO = 2 * FACTOR  # CPU times vary on a shared machine, and a quadratic cost gives up to FACTOR ** 2
 PACKED = 400  # bytes for each replaced service in the final checks
 SLACK = 2 << 20  # bytes by which the allocator alone moves a peak
 CLEAR_REFS = Path("/proc/self/clear_refs")
@@ -55,6 +56,7 @@ class Workload(t.NamedTuple):
     prepare: t.Callable[[Path, float], t.Callable[[], object]]
     seconds: float
     bytes_per_second: float = 0.0  # for its samples, and for computing their statistics at the end
+    capped_bytes: float = 0.0  # for what grows only up to a limit, which the usual time does not reach
 
 
 def step(warren, folder, phase, options, deadline=None, *, watching=False):
@@ -157,7 +159,10 @@ WORKLOADS = {
         after_soak(cleanup, cleanup.Options(RUN_ID, _stop_timeout=1)), 600, PACKED * SERVICES / 20
     ),
     "cleanup after a soak of real workers": Workload(
-        after_soak(cleanup, cleanup.Options(RUN_ID, _stop_timeout=1, tell_containers=True)), 600, PACKED * SERVICES / 20
+        after_soak(cleanup, cleanup.Options(RUN_ID, _stop_timeout=1, tell_containers=True)),
+        600,
+        PACKED * SERVICES / 20,
+        600 * MAX_IN_RESULT,
     ),
     "sampler": Workload(lasting_nodes.sampling, 600),
     "summary of the samples": Workload(lasting_nodes.collecting, 600, 1400),
@@ -208,7 +213,7 @@ def main() -> int:
             in_child(cost, workload, factor * workload.seconds) for factor in (1, FACTOR)
         )
         print(f"{name}: {lasted:.0f} and {long_lasted:.0f} s, {cpu:.2f} and {long_cpu:.2f} CPU s")
-        allowed = SLACK + workload.bytes_per_second * (FACTOR - 1) * workload.seconds
+        allowed = SLACK + workload.capped_bytes + workload.bytes_per_second * (FACTOR - 1) * workload.seconds
         outcomes += [
             holds("  times the CPU time", long_cpu / cpu, CPU_RATIO),
             holds("  MB more memory", (long_memory - memory) / 1e6, round(allowed / 1e6, 1)),
