@@ -197,6 +197,8 @@ containers:
       deleted.
     - C(records) has three times for each container. C(came) is when its record appeared, C(ended) is when the container
       had ended, and C(ran) is when it was last seen running.
+    - After a long soak, most services that were replaced without incident are in C(earlier-containers.jsonl.gz) in the
+      run's folder instead.
     - C(nodes) lists the nodes on which the containers were last seen.
     - Times are Unix times, or null if unknown. C(unreadable) counts the damaged lines of the run's journal.
   returned: with O(tell_containers)
@@ -245,6 +247,7 @@ rpcs:
   version_added: 0.3.0
 """
 
+from ..module_utils.generator.checks.whole_history import WholeHistory
 from ..module_utils.generator.phases import cleanup
 from ..module_utils.generator.phases.arguments import PATH
 from ..module_utils.generator.phases.runner import run_phase
@@ -255,6 +258,7 @@ def main() -> None:
         "cleanup",
         cleanup.run,
         cleanup.Options,
+        follower=WholeHistory,
         changing=("probes_removed", "services_deleted", "containers_purged"),
         would_change=("services_left", "containers_left"),
         renews_claim=False,

@@ -8,12 +8,29 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Mapping, Sequence
 
-from .container_ids import ServiceRow
-from .figures import Moment
+from .figures import Moment, Whole
 from .record import ABSENT, Record
 from .unreadable import Unreadable
 
+EARLIER_FILE = "earlier-containers.jsonl.gz"  # in the run's folder, with an EarlierContainers on each line
+
 Period = tuple[float, t.Optional[float]]  # its end is None if it never ended
+
+
+class ServiceRow(Record):
+    """A ServiceLog as the cleanup returns it. A Unix time is None if it is unknown, or has not come."""
+
+    id: str = ABSENT
+    name: str = ABSENT
+    sent: Moment = ABSENT  # when the create was sent
+    replicas: Whole = ABSENT
+    deleted: Moment = ABSENT
+    ids: Sequence[str] = ABSENT
+    running: Sequence[tuple[float, int]] = ABSENT
+    probe: bool = ABSENT
+    failing: bool = ABSENT  # whether its containers are expected to fail
+    rollouts: Sequence[tuple[float, Moment, int]] = ABSENT
+    retired: Sequence[str] = ABSENT
 
 
 class ContainerTimes(Record):
@@ -43,6 +60,30 @@ class Reported(Record):
     # By container: its node, the last poll that showed it running, and the first that showed its unrequested end.
     containers: Mapping[str, tuple[str, t.Optional[float], t.Optional[float]]] = ABSENT
     silences: Mapping[str, Sequence[Period]] = ABSENT  # by node, when the run kept it from sending heartbeats
+
+
+class EarlierContainers(Record):
+    """A part of RunContainers and Reported: some services that went long before the cleanup."""
+
+    containers: RunContainers
+    reported: Reported
+
+    def add_to(self, containers: RunContainers, reported: Reported) -> None:
+        """Extend the two records in place."""
+        _extend(containers, self.containers)
+        _extend(reported, self.reported)
+
+
+def _extend(whole: dict[str, t.Any], part: dict[str, t.Any]) -> None:
+    for key, value in part.items():
+        if whole.get(key) is None:
+            whole[key] = value
+        elif isinstance(value, Record):
+            _extend(whole[key], value)
+        elif isinstance(value, dict):
+            whole[key].update(value)
+        else:
+            whole[key].extend(value)
 
 
 class Retirement(Record):

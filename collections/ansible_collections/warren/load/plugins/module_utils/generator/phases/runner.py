@@ -35,11 +35,12 @@ from ...api.message_classes import PROTOBUF_IMPORT_ERROR
 from ...node import symptoms
 from ...node.state import state_folder
 from ...records import journal
+from ...records.digest import Follower, first_read
 from ...records.events import Begins, Ended
 from ...records.record import ABSENT
 from ...records.step import StepRecord
 from ...text import masking, untrusted
-from ..claims.claims import renewing
+from ..claims.claims import in_slices, renewing
 from ..engine.loop import Stop, run
 from ..engine.reporter import Reporter, parse_limits
 from ..libraries import lacking
@@ -197,6 +198,7 @@ def run_phase(
     changing: tuple[str, ...] = (),
     would_change: tuple[str, ...] = (),
     renews_claim: bool = True,
+    follower: type[Follower] | None = None,
     **refinements: Mapping[str, object],
 ) -> None:
     """Run the coroutine function ``phase`` as the main function of an Ansible module, and exit the module.
@@ -210,6 +212,8 @@ def run_phase(
 
     The run's exclusive claim on the cluster is renewed while the phase runs. Pass ``renews_claim=False`` if the phase
     renews and releases that claim itself.
+
+    The journal is read before the phase begins, so that no call waits for that. A ``follower`` shares this read.
 
     The module returns a StepRecord.
     """
@@ -235,10 +239,14 @@ def run_phase(
             # If the cluster is about to be discarded, nothing will restart a stopped manager, so do not wait.
             retries = Retries(reporter, patient=not params.get("discard"))
             async with await retries(lambda: connect(params)) as cluster:
+                claimed_for = None if module.check_mode else params["run_id"]
+                await in_slices(
+                    cluster, claimed_for, reporter, "reading the journal", first_read(reporter.journal, follower)
+                )
                 watching = params.get("watch_containers")
                 async with (
                     stopping_when_told(reporter),
-                    renewing(cluster, params["run_id"] if renews_claim and not module.check_mode else None),
+                    renewing(cluster, claimed_for if renews_claim else None),
                     withdrawal.watching(cluster, reporter, adds_nodes=params.get("dimension") == "nodes")
                     if renews_claim
                     else contextlib.nullcontext(),
