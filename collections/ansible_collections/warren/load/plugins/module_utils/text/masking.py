@@ -56,15 +56,19 @@ _RANDOM_LOOKING = (
     r"""(?:[^\s"',;\\]|\\(?!\\{0,16}["'])){8,400})"""
 )
 
-# Each pattern below is paired with keywords, and is tried only on text that contains one of them, which saves time.
+# Each pattern below is paired with keywords, and is tried only on lines that contain one of them, which saves time.
 # The patterns have bounded repetitions, so that untrusted text cannot make a search slow.
 _NAME_HINTS = ("passw", "pswd", "passp", "passc", "secret", "token", "credential", "key")
 _KEY = r"PRIVATE KEY(?: BLOCK)?-----"
+# Match private keys, including ones whose beginning or end is cut off. These are tried on the whole text.
+_KEY_HINTS = ("private key-----", "private key block-----")
+_KEY_PATTERNS = (
+    rf"(?s:-----BEGIN [A-Z ]{{0,40}}{_KEY}(?:(?!-----BEGIN ).)*?-----END [A-Z ]{{0,40}}{_KEY})",
+    rf"-----BEGIN [A-Z ]{{0,40}}{_KEY}[^\n]*(?:\n[ \t]*[^\s]*(?=[ \t\r]*(?:\n|\Z)))*",
+    rf"(?m:(?:^[ \t]*[\w+/=]{{16,}}[ \t\r]*\n){{0,80}}^[^\n]*-----END [A-Z ]{{0,40}}{_KEY})",
+)
+# A match begins on a line with a keyword, and may go on below it.
 _MULTILINE_PATTERNS = (
-    # Match private keys, including ones whose beginning or end is cut off.
-    (("private key",), rf"(?s:-----BEGIN [A-Z ]{{0,40}}{_KEY}(?:(?!-----BEGIN ).)*?-----END [A-Z ]{{0,40}}{_KEY})"),
-    (("private key",), rf"-----BEGIN [A-Z ]{{0,40}}{_KEY}[^\n]*(?:\n[ \t]*[^\s]*(?=[ \t\r]*(?:\n|\Z)))*"),
-    (("private key",), rf"(?m:(?:^[ \t]*[\w+/=]{{16,}}[ \t\r]*\n){{0,80}}^[^\n]*-----END [A-Z ]{{0,40}}{_KEY})"),
     # Match a secret on the line below its label, such as `Worker Token (valid 24h):`, or in a YAML block scalar.
     (
         _NAME_HINTS,
@@ -75,7 +79,7 @@ _MULTILINE_PATTERNS = (
     (_NAME_HINTS, rf"(?P<kept>{_NAME}:[ \t]*\r?\n){_RANDOM_LOOKING}(?=[ \t]*\r?(?:\n|\Z))"),
     # Match Kubernetes- or protobuf-style pairs on one or two lines, such as `name: DB_PASSWORD, value: abc`.
     (
-        _NAME_HINTS,
+        (*_NAME_HINTS, "_pass"),
         rf"(?P<kept>\b(?:name|key)[\"'\\]{{0,9}}[ \t]*[:=][ \t]*[\"'\\]{{0,9}}[\w.-]{{0,60}}(?:{_NAME}|_pass)"
         rf"[\"'\\]{{0,9}},?(?:\s|\\+n){{0,40}}[\"'\\]{{0,9}}value[\"'\\]{{0,9}}[ \t]*[:=][ \t]*){_VALUE}",
     ),
@@ -94,7 +98,7 @@ _LINE_PATTERNS = (
         rf"(?:=|[ \t]+|\\*[\"'],[ \t]*))(?!-){_VALUE}",
     ),
     (
-        ("mysql", "mariadb", "sshpass", "7z", "docker", "redis-cli"),
+        (" -a", " -p", "\t-a", "\t-p"),
         r"(?P<kept>\b(?:mysql\w*|mariadb[\w-]*|sshpass|7z|docker login|redis-cli)\b[^\n|;&]{0,400}?[ \t]-[ap][ \t]*)"
         rf"{_VALUE}",
     ),
@@ -143,7 +147,7 @@ _LINE_PATTERNS = (
 )
 # Warren's join tokens are 64 hexadecimal digits. Digests look the same, so skip values labelled `sha256`.
 _HEXADECIMAL = r"(?<![0-9A-Fa-f])(?<!sha256[:=-])(?<!sha256 )[0-9A-Fa-f]{64,}"
-_HINTS = tuple({hint for hints, _form in (*_MULTILINE_PATTERNS, *_LINE_PATTERNS) for hint in hints})
+_HINTS = (*_KEY_HINTS, *{hint for hints, _form in (*_MULTILINE_PATTERNS, *_LINE_PATTERNS) for hint in hints})
 _MAX_CACHED_LENGTH = 400
 
 
@@ -153,24 +157,64 @@ def _compiled(pattern: str) -> re.Pattern[str]:
     return re.compile(pattern, re.IGNORECASE | re.ASCII)
 
 
-def _apply_patterns(text: str, patterns: tuple[tuple[tuple[str, ...], str], ...]) -> str:
-    lowered = text.lower()
-    for hints, pattern in patterns:
-        if any(hint in lowered for hint in hints):
-            text = _compiled(pattern).sub(_replacement, text)
-    return text
+def _hinted_lines(text: str, hints: Iterable[str]) -> dict[int, tuple[str, ...]]:
+    """Return the keywords in each line that has any, by the line's offset and in the order of the lines."""
+    lowered = text.encode("ascii", "replace").lower().decode()  # str.lower() can shift the offsets
+    lines: dict[int, tuple[str, ...]] = {}
+    for hint in hints:
+        position = lowered.find(hint)
+        while position >= 0:
+            start = lowered.rfind("\n", 0, position) + 1
+            lines[start] = (*lines.get(start, ()), hint)
+            position = lowered.find(hint, _line_end(lowered, position))
+    return dict(sorted(lines.items()))
+
+
+def _line_end(text: str, position: int) -> int:
+    end = text.find("\n", position)
+    return len(text) if end < 0 else end
+
+
+def _apply_from_lines(text: str, pattern: str, line_starts: Iterable[int]) -> str:
+    """Replace the matches that begin on one of these lines."""
+    first_on_line = _compiled(rf"[^\n]*?(?P<whole>{pattern})")
+    pieces, done = [], 0
+    for start in line_starts:
+        end = _line_end(text, start)
+        while done < end and (match := first_on_line.match(text, max(start, done))):
+            pieces += [text[done : match.start("whole")], _replacement(match)]
+            done = match.end()
+    return "".join([*pieces, text[done:]])
+
+
+@functools.lru_cache(maxsize=1024)
+def _line_patterns(found: tuple[str, ...]) -> list[re.Pattern[str]]:
+    return [_compiled(pattern) for hints, pattern in _LINE_PATTERNS if any(hint in found for hint in hints)]
 
 
 def _apply_all_patterns(text: str) -> str:
     lowered = text.lower()
-    hints = [hint for hint in _HINTS if hint in lowered]
-    if not hints:
+    present = [hint for hint in _HINTS if hint in lowered]
+    if not present:
         return text
-    lines = _apply_patterns(text, _MULTILINE_PATTERNS).split("\n")
-    lowered_lines = [line.lower() for line in lines]
-    for number in {number for hint in hints for number, line in enumerate(lowered_lines) if hint in line}:
-        lines[number] = _apply_patterns(lines[number], _LINE_PATTERNS)
-    return "\n".join(lines)
+    if any(hint in present for hint in _KEY_HINTS):
+        for pattern in _KEY_PATTERNS:
+            text = _compiled(pattern).sub(REMOVED, text)
+    lines = _hinted_lines(text, present)
+    for hints, pattern in _MULTILINE_PATTERNS:
+        wanted = set(hints).intersection(present)
+        starts = [start for start, found in lines.items() if not wanted.isdisjoint(found)] if wanted else []
+        if starts and (changed := _apply_from_lines(text, pattern, starts)) != text:
+            text, lines = changed, _hinted_lines(changed, present)
+    pieces, done = [], 0
+    for start, found in lines.items():
+        end = _line_end(text, start)
+        line = text[start:end]
+        for compiled in _line_patterns(found):
+            line = compiled.sub(_replacement, line)
+        pieces += [text[done:start], line]
+        done = end
+    return "".join([*pieces, text[done:]])
 
 
 # Results repeat the same labels, units and sentences many times.
