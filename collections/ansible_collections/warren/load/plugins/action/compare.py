@@ -23,7 +23,7 @@ from ..plugin_utils.report.reports import PAGE
 from ..plugin_utils.report.screen import show
 from ..plugin_utils.results.loader import load
 from ..plugin_utils.results.results_error import ResultsError, reporting_damaged_results
-from ..plugin_utils.results.run_folders import run_id, stored_id, write
+from ..plugin_utils.results.run_folders import RunFinder, run_id, stored_id, write
 
 if t.TYPE_CHECKING:
     from pathlib import Path
@@ -34,8 +34,8 @@ class ActionModule(ControllerAction):
 
     def act(self, options: dict[str, object], task_vars: dict[str, object]) -> dict[str, object]:
         """Compare the runs, then print the report and save it to disk."""
-        home = str(options["results_dir"] or results_home())
-        base, new = (find_set(home, str(options[name])) for name in ("base", "new"))
+        finder = RunFinder(str(options["results_dir"] or results_home()))
+        base, new = (find_set(finder, str(options[name])) for name in ("base", "new"))
         # If a threshold is given, always compare the runs as sets, because only that comparison can pass or fail.
         if len(base) == len(new) == 1 and options["threshold"] in (None, ""):
             return self._two_runs([*base, *new])

@@ -40,7 +40,7 @@ class ActionModule(ReachingAction):
         try:
             sudo_owner.make_folder(target.parent, 0o700)
             target.touch(mode=0o600)
-            fetch(self, archive, target)
+            fetch(self, archive, target, MAX_UNPACKED_BYTES)
             if _mask_archive(target, collect_secrets(task_vars, self._templar.template)):
                 sudo_owner.hand_over(target)
                 result["fetched"] = str(target)

@@ -7,26 +7,24 @@
 from __future__ import annotations
 
 import typing as t
-import zlib
 from collections.abc import Mapping
 from pathlib import Path
 
 from ansible.errors import AnsibleError
 
 from ..module_utils.node.state import state_folder
-from ..module_utils.text import untrusted
 from ..module_utils.text.masking import Secrets
 from ..plugin_utils.actions.argument_specs import documented_spec
 from ..plugin_utils.actions.controlling import ControllerAction
-from ..plugin_utils.actions.fetching import fetch
+from ..plugin_utils.actions.fetching import FileTooLargeError, fetch
 from ..plugin_utils.ansible_glue import ansible_compat, command_line
 from ..plugin_utils.display.columns import Line
 from ..plugin_utils.report import pending_junit, reports
 from ..plugin_utils.report.command import record
 from ..plugin_utils.report.junit import MISSING, callback_writes
-from ..plugin_utils.report.screen import show
-from ..plugin_utils.results import node_logs, sudo_owner
-from ..plugin_utils.results.file_masking import MAX_SAMPLES_BYTES, mask_file_content
+from ..plugin_utils.report.screen import show, warn
+from ..plugin_utils.results import node_logs, stored_files, sudo_owner
+from ..plugin_utils.results.file_masking import mask_file
 from ..plugin_utils.results.model import Results
 from ..plugin_utils.results.plain_data import encode, plain
 from ..plugin_utils.results.redaction import collect_secrets
@@ -38,6 +36,7 @@ from ..plugin_utils.run.end.assembly import ReportOptions, assemble, with_failed
 
 # Files whose names end with these suffixes are fetched from the load generator.
 FETCHED_SUFFIXES = ("journal.jsonl", "-samples.csv", "-samples.csv.gz")
+NOT_KEPT = "and was not kept: it remains in the run's folder on its host"
 
 
 class ActionModule(ControllerAction):
@@ -117,10 +116,11 @@ class ActionModule(ControllerAction):
         return {**result, "failed": True, "msg": problem} if problem else result
 
     def _fetch(self, work_dir: str | None, folder: Path, suffixes: tuple[str, ...] = FETCHED_SUFFIXES) -> list[str]:
-        """Copy the sample files and the journal from the load generator. Return a list with the error, or []."""
+        """Copy the sample files and the journal from the load generator. Return a sentence for each error."""
         if not work_dir:
             return []
         shell = self._connection._shell
+        errors = []
         try:
             if work_dir.startswith("~"):
                 work_dir = self._remote_expand_user(work_dir)
@@ -132,14 +132,19 @@ class ActionModule(ControllerAction):
             # Do not trust the file names that a remote host lists.
             names = [name for name in remote_names if name.endswith(suffixes) and state_folder.NAME.fullmatch(name)]
             for name in names:
-                fetch(self, shell.join_path(work_dir, name), folder / name)
+                try:
+                    fetch(self, shell.join_path(work_dir, name), folder / name)
+                except FileTooLargeError as error:
+                    errors.append(f"{error}, and was not fetched: it remains on the generator.")
+                    warn(errors[-1])
+                    continue
                 twin_name = name.removesuffix(".gz") if name.endswith(".gz") else f"{name}.gz"
                 if twin_name not in names:  # remove a stale copy that was fetched before the run was resumed
                     (folder / twin_name).unlink(missing_ok=True)
         except (AnsibleError, OSError) as error:
             reason = " ".join(str(error).split())
-            return [f"Not all samples were fetched from {work_dir} on the generator: {reason}."]
-        return []
+            errors.append(f"Not all samples were fetched from {work_dir} on the generator: {reason}.")
+        return errors
 
 
 def _write_reports(document: Results, folder: Path, *, junit: bool) -> tuple[list[str], str]:
@@ -172,29 +177,30 @@ def _write_records(records: Mapping[str, Mapping[str, object]], folder: Path, se
 def _mask_samples(folder: Path, secrets: Secrets) -> tuple[list[str], list[str]]:
     """Mask the secrets in all sample files, and delete the files that cannot be masked.
 
-    Return (names of the files kept, one message per deleted file).
+    Return (names of the files kept, a sentence for each file or line that was not).
     """
     kept_names: list[str] = []
     notes: list[str] = []
     for path in sorted(folder.iterdir()) if folder.is_dir() else []:
-        reason = _mask_file(path, secrets)
-        if reason:
-            notes.append(f"{path.name} {reason}, and was not kept: it remains in the run's folder on its host.")
-        else:
+        try:
+            past_limits = mask_file(path, secrets)
             kept_names.append(f"{folder.name}/{path.name}")
+        except stored_files.PastLimitError as error:
+            _delete(path)
+            past_limits = [f"{error.problem}, {NOT_KEPT}."]
+        except stored_files.READ_ERRORS as error:
+            _delete(path)
+            reason = getattr(error, "strerror", None)
+            notes.append(f"{path.name} {f'cannot be masked ({reason})' if reason else 'is damaged'}, {NOT_KEPT}.")
+            continue
+        for sentence in past_limits:
+            warn(sentence)
+        notes += past_limits
     return kept_names, notes
 
 
-def _mask_file(path: Path, secrets: Secrets) -> str:
-    """Mask the secrets in a fetched file, and return "". If it cannot be read, delete it and return the reason."""
+def _delete(path: Path) -> None:
     try:
-        content = untrusted.read_file(path, MAX_SAMPLES_BYTES)
-        masked = mask_file_content(path.name, content, secrets)
-    except (EOFError, OSError, ValueError, zlib.error) as error:
         path.unlink(missing_ok=True)
-        return (
-            f"has more than {untrusted.megabytes(MAX_SAMPLES_BYTES)}" if isinstance(error, ValueError) else "is damaged"
-        )
-    if masked != content:
-        write(path, masked)
-    return ""
+    except OSError as error:
+        raise ResultsError(f"{path} can be neither masked nor deleted ({error.strerror})", "remove it") from error

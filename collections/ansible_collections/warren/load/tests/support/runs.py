@@ -122,8 +122,8 @@ class FakeHost:
     def files(self):
         return self
 
-    def get(self, path, dest):
-        dest.write_text(self.written.get(path, ""))
+    def get(self, path, dest, offset=0):
+        dest.write_bytes(self.written.get(path, "").encode()[offset:])
 
     def is_disk_full(self, path):
         return self.has_full_disk

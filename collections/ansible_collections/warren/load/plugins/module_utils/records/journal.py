@@ -106,6 +106,11 @@ def intact(lines: Iterable[Line], damaged: Callable[[str], None] | None = None) 
                 damaged(f"{damage} in {json.dumps(line)}")
 
 
+def of_texts(texts: Iterable[bytes]) -> Iterator[Event]:
+    """Yield the intact events in the lines of a journal, in today's shape."""
+    return intact(migrate(filter(None, map(_decode, texts))))
+
+
 def _event_of(line: Line) -> Event:
     tag = line.get("event")
     if not isinstance(tag, str):
@@ -117,19 +122,26 @@ def _event_of(line: Line) -> Event:
 
 
 def _parse(path: Path, unreadable: Callable[[str], None] | None) -> Iterator[Line]:
-    if not path.exists():
-        return
-    decode = json.JSONDecoder(parse_int=_parse_int).decode
-    with path.open("rb") as file:
-        for line in file:
-            try:
-                event = decode(line.decode())
-            except (ValueError, OverflowError, RecursionError):
-                event = None
-            if isinstance(event, dict):
-                yield event
-            elif unreadable is not None and line.strip():
-                unreadable(line.decode(errors="replace"))
+    for text in _texts(path):
+        if (line := _decode(text)) is not None:
+            yield line
+        elif unreadable is not None and text.strip():
+            unreadable(text.decode(errors="replace"))
+
+
+def _texts(path: Path, offset: int = 0) -> Iterator[bytes]:
+    if path.exists():
+        with path.open("rb") as file:
+            file.seek(offset)
+            yield from file
+
+
+def _decode(text: bytes) -> Line | None:
+    try:
+        line = _DECODER.decode(text.decode())
+    except (ValueError, OverflowError, RecursionError):
+        return None
+    return line if isinstance(line, dict) else None
 
 
 def _parse_int(digits: str) -> int:
@@ -137,3 +149,6 @@ def _parse_int(digits: str) -> int:
     number = int(digits)
     float(number)
     return number
+
+
+_DECODER = json.JSONDecoder(parse_int=_parse_int)

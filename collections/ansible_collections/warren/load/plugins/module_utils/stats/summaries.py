@@ -110,12 +110,22 @@ def latency_summary(times: Sequence[float], missing: int, periodic_indexes: Coll
     which treats those calls as the slowest.
     """
     distribution = summary(times, "ms", regular=periodic_indexes)
-    if missing:
-        ordered = sorted(times)
-        for name, statistic in distribution.statistics.items():
-            rank = 1 if name == "min" else nearest_rank(len(ordered) + missing, PERCENTILES.get(name, 1.0))
-            statistic.missing = missing
-            statistic.worst = _rounded(ordered[rank - 1]) if rank <= len(ordered) else None
+    return _with_worst_cases(distribution, sorted(times), missing) if missing else distribution
+
+
+def ranked_latency_summary(ordered: Sequence[float], missing: int) -> Spread:
+    """Like latency_summary(), for sorted latencies. The intervals need the order of measurement, so there are none."""
+    ranks = PERCENTILES | {"min": 0.0, "max": 1.0}
+    figures = {name: number(quantile(ordered, q), "ms", len(ordered)) for name, q in ranks.items()}
+    distribution = Spread(**figures)
+    return _with_worst_cases(distribution, ordered, missing) if missing else distribution
+
+
+def _with_worst_cases(distribution: Spread, ordered: Sequence[float], missing: int) -> Spread:
+    for name, statistic in distribution.statistics.items():
+        rank = 1 if name == "min" else nearest_rank(len(ordered) + missing, PERCENTILES.get(name, 1.0))
+        statistic.missing = missing
+        statistic.worst = _rounded(ordered[rank - 1]) if rank <= len(ordered) else None
     return distribution
 
 

@@ -147,7 +147,7 @@ def profile_tags(data: bytes) -> Iterator[int]:
         else:
             raise ValueError(f"field of kind {wire_type}")
         yield tag
-    raise ValueError(f"more than {MAX_PROFILE_FIELDS} parts")
+    raise TooLarge(f"more than {MAX_PROFILE_FIELDS} parts")
 
 
 def profile_limit(compressed_size: int) -> int:

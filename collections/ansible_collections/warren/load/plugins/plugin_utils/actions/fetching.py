@@ -9,31 +9,38 @@ from __future__ import annotations
 import base64
 import contextlib
 import functools
+import itertools
+import stat
 import typing as t
 
 from ansible.errors import AnsibleError
 
+from ...module_utils.files import replacing
 from ...module_utils.text import untrusted
+from ..results.stored_files import MAX_BYTES
 from .framing import OutputFrame, failure_reason
 
 if t.TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterable, Iterator, Sequence
     from pathlib import Path
 
     from ansible.plugins.action import ActionBase
 
-DEFAULT_MAX_BYTES = 256 * untrusted.MEGABYTE  # default maximum file size in bytes
 # Bytes to read with one command. The time that Ansible takes to collect output grows with the square of its size.
 CHUNK_BYTES = 4 * untrusted.MEGABYTE
 
 
-def fetch(action: ActionBase, source: str, dest: Path, limit: int = DEFAULT_MAX_BYTES) -> None:
-    """Copy a file of at most ``limit`` bytes from the host to ``dest``. Raises AnsibleError or OSError.
+class FileTooLargeError(AnsibleError):
+    """A file on the host exceeds the limit."""
+
+
+def fetch(action: ActionBase, source: str, dest: Path, limit: int = MAX_BYTES, *, offset: int = 0) -> None:
+    """Copy a file of at most ``limit`` bytes from the host to ``dest``, from ``offset`` on.
 
     Ansible's own transfer reads as the login user, who may be unable to read a file that a task wrote as root. It also
-    adds the login shell's greeting to the file.
+    adds the login shell's greeting to the file. Raises AnsibleError or OSError, and then leaves ``dest`` as it was.
     """
-    dest.write_bytes(_read_rest(action, source, b"", limit))
+    _store(dest, _chunks(action, source, offset, limit))
 
 
 class Fetcher:
@@ -44,10 +51,10 @@ class Fetcher:
 
     def __call__(self, source: str, dest: Path) -> None:
         """Copy a file to ``dest``. Raises AnsibleError or OSError."""
-        first_chunk = self._first_chunks.get(source)
-        is_complete = first_chunk is not None and len(first_chunk) < CHUNK_BYTES
-        content = first_chunk or b""
-        dest.write_bytes(content if is_complete else _read_rest(self._action, source, content, DEFAULT_MAX_BYTES))
+        first = self._first_chunks.get(source, b"")
+        is_complete = source in self._first_chunks and len(first) < CHUNK_BYTES
+        rest = () if is_complete else _chunks(self._action, source, len(first), MAX_BYTES)
+        _store(dest, itertools.chain([first], rest))
 
     @functools.cached_property
     def _first_chunks(self) -> dict[str, bytes]:
@@ -63,17 +70,22 @@ class Fetcher:
         return chunks if len(parts) == len(self._sources) + 1 else {}
 
 
-def _read_rest(action: ActionBase, source: str, first_chunk: bytes, limit: int) -> bytes:
-    """Return the whole file, of which ``first_chunk`` has been read. Raises AnsibleError above ``limit`` bytes."""
-    content = bytearray(first_chunk)
+def _store(dest: Path, chunks: Iterable[bytes]) -> None:
+    with replacing(dest, stat.S_IMODE(dest.stat().st_mode) if dest.exists() else 0o666) as file:
+        file.writelines(chunks)
+
+
+def _chunks(action: ActionBase, source: str, offset: int, limit: int) -> Iterator[bytes]:
+    """Yield a file from ``offset`` on. Raises FileTooLargeError if it has more than ``limit`` bytes."""
     while True:
-        chunk_size = min(CHUNK_BYTES, limit + 1 - len(content))
-        chunk = _read(action, source, len(content), chunk_size)
-        content += chunk
-        if len(content) > limit:
-            raise AnsibleError(f"{source} has more than {untrusted.megabytes(limit)}")
+        chunk_size = min(CHUNK_BYTES, limit + 1 - offset)
+        chunk = _read(action, source, offset, chunk_size)
+        offset += len(chunk)
+        if offset > limit:
+            raise FileTooLargeError(f"{source} has more than {untrusted.megabytes(limit)}")
+        yield chunk
         if len(chunk) < chunk_size:
-            return bytes(content)
+            return
 
 
 def _read_command(action: ActionBase, source: str, offset: int, size: int) -> str:

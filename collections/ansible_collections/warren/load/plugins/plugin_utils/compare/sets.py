@@ -17,7 +17,7 @@ from ..report.wording import verdict_parts
 from ..results.loader import load
 from ..results.model import Results
 from ..results.results_error import reporting_damaged_results
-from ..results.run_folders import find_run, run_folder, runs_in, series_folder, stored_id
+from ..results.run_folders import RunFinder, runs_in, series_folder, stored_id
 from .compared_measures import readings
 
 _MAX_ERROR_LENGTH = 600  # maximum length of a phase's error message, in characters
@@ -85,7 +85,7 @@ def paired_values(base: RunSet, new: RunSet) -> dict[Measure, tuple[list[float],
     return paired
 
 
-def find_set(results_dir: str, selection: str) -> list[Path]:
+def find_set(finder: RunFinder, selection: str) -> list[Path]:
     """Return the results.json path of each run in ``selection``, ignoring duplicate copies of a run.
 
     ``selection`` is a comma-separated list, in which each item names a run or a folder of runs.
@@ -93,18 +93,18 @@ def find_set(results_dir: str, selection: str) -> list[Path]:
     exists = os.path.exists(os.path.expanduser(selection))  # a path may hold a comma
     names = [selection] if exists else [name.strip() for name in selection.split(",") if name.strip()]
     by_id: dict[str, Path] = {}
-    for path in (path for name in names or [selection] for path in _runs(results_dir, name)):
+    for path in (path for name in dict.fromkeys(names or [selection]) for path in _runs(finder, name)):
         by_id.setdefault(stored_id(path.parent), path)
     return list(by_id.values())
 
 
-def _runs(results_dir: str, name: str) -> list[Path]:
-    for folder in (series_folder(run_folder(results_dir, ""), name), Path(os.path.abspath(os.path.expanduser(name)))):
+def _runs(finder: RunFinder, name: str) -> list[Path]:
+    for folder in (series_folder(finder.home, name), Path(os.path.abspath(os.path.expanduser(name)))):
         if (folder / "results.json").is_file():
             break
         if runs := runs_in(folder):
             return [(folder / run / "results.json").resolve() for run in runs]
-    return [find_run(results_dir, name)]
+    return [finder.find(name)]
 
 
 def was_aborted(document: Results) -> bool:

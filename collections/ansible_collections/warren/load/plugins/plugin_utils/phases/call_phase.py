@@ -5,30 +5,20 @@
 
 from __future__ import annotations
 
-import collections
-import csv
-import heapq
-import io
-import itertools
 import typing as t
 
 from ...module_utils.api.rollout_rpcs import SCALE
 from ...module_utils.api.timers import cycles_seen
 from ...module_utils.generator.engine.arrivals import RISING, schedule_duration
-from ...module_utils.generator.engine.recording import WRONG_REPLY_PREFIX
-from ...module_utils.records.events import Begins
 from ...module_utils.records.figures import Real, Whole
-from ...module_utils.records.measurements.calls import LatencyResult, SlowCall
+from ...module_utils.records.measurements.calls import LatencyResult
 from ...module_utils.records.record import ABSENT, Record
 from ...module_utils.records.shapes import load
-from ...module_utils.stats.summaries import latency_summary
-from ...module_utils.text import untrusted
-from ...module_utils.text.csv_cells import unescape_formula
 from ...module_utils.text.units import number
-from ..results.file_masking import MAX_SAMPLES_BYTES
+from ..results.stored_files import PastLimitError, Table
 from ..settings.cluster.inventory import abbreviate_names as some_hosts
 from ..settings.model import Settings
-from . import probe_services, timing
+from . import killed_calls, probe_services, timing
 from .base import NOTE, Arguments, Lines, Phase
 from .folding import InterruptedStep
 from .hold import MIN_STEADY_SECONDS, Hold, too_short_note
@@ -36,7 +26,6 @@ from .step import StepOptions
 
 # A step is long enough if it lasts this fraction of the required time. The slack allows for rounded call rates.
 MIN_DURATION_FRACTION = 0.98
-SLOWEST_CALLS_LISTED = 10  # how many of the slowest calls the results list
 
 
 class _Pace(Record):
@@ -98,48 +87,13 @@ class CallPhase[Result: Record = t.Any](Phase[Result]):
         path = step.samples / f"{step.key}-samples.csv"
         if not path.is_file():
             return LatencyResult()
-        text = untrusted.read_file(path, MAX_SAMPLES_BYTES).decode("ascii", "replace")
-        # Ignore a partial last line, which a killed step may leave.
-        rows = [
-            row | {"error": unescape_formula(row.get("error") or "")}
-            for row in csv.DictReader(io.StringIO(text[: text.rfind("\n") + 1], newline=""))
-            if row.get("part", "planned") == "planned" and row.get("method")
-        ]
-        call_times = [
-            tuple(float(row[name]) for name in ("origin_unix_s", "intended_s", "sent_s", "done_s")) for row in rows
-        ]
-        failed_flags = [row["error"] and not row["error"].startswith(WRONG_REPLY_PREFIX) for row in rows]
-        errors = collections.Counter(row["error"] for row in itertools.compress(rows, failed_flags))
-        answered = [call for call, error in zip(call_times, failed_flags, strict=True) if not error]
-        slowest = heapq.nlargest(
-            SLOWEST_CALLS_LISTED, zip(call_times, rows, strict=True), key=lambda pair: pair[0][3] - pair[0][1]
-        )
-        options = load(_Pace, load(Begins, step.events[0]).options)
-        return LatencyResult(
-            method="+".join(dict.fromkeys(row["method"] for row in rows)),
-            methods=[],
-            calls=len(rows),
-            ok=len(answered),
-            errors=dict(errors.most_common(20)),
-            error_count=errors.total(),
-            rate_planned=None if options.concurrency else options.rate,
-            concurrency=options.concurrency,
-            service_time=latency_summary(
-                [1e3 * (done - sent) for _origin, _due, sent, done in answered], errors.total()
-            ),
-            response_time=latency_summary(
-                [1e3 * (done - due) for _origin, due, _sent, done in answered], errors.total()
-            ),
-            slowest=[
-                SlowCall(
-                    due=round(origin + intended, 3),
-                    waited=round(1e3 * (done - intended), 3),
-                    method=row["method"],
-                    error=row["error"],
-                )
-                for (origin, intended, _sent, done), row in slowest
-            ],
-        )
+        try:
+            table = Table(path)
+        except PastLimitError:  # masking reports it
+            return LatencyResult()
+        calls, options = killed_calls.summarize(table), load(_Pace, step.begins.options)
+        calls.rate_planned, calls.concurrency = None if options.concurrency else options.rate, options.concurrency
+        return calls
 
 
 def sending_seconds(options: StepOptions) -> float:

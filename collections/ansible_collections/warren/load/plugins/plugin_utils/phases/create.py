@@ -139,10 +139,16 @@ class Create(Phase[CreateResult]):
         )
 
     def salvage(self, step: InterruptedStep) -> CreateResult:
-        counts = collections.Counter(event.TAG for event in step.events if isinstance(event, CreateOutcome))
-        sent_times = [event.t for event in step.events if isinstance(event, CreateSent)]
-        reply_times = [event.t for event in step.events if isinstance(event, Created)]
-        options = load(LoadBegins, step.events[0]).options
+        counts = collections.Counter[str]()
+        first_sent = last_acknowledged = None
+        for event in step.events:
+            if isinstance(event, CreateSent):
+                first_sent = min(event.t, first_sent or event.t)
+            elif isinstance(event, CreateOutcome):
+                counts[event.TAG] += 1
+            if isinstance(event, Created):
+                last_acknowledged = max(event.t, last_acknowledged or event.t)
+        options = load(LoadBegins, step.begins).options
         return CreateResult(
             services=options.services,
             replicas=options.replicas,
@@ -150,6 +156,6 @@ class Create(Phase[CreateResult]):
             found=counts["found"],
             failed=counts["failed"],
             ambiguous=counts["ambiguous"],
-            first_sent=min(sent_times, default=None),
-            last_acknowledged=max(reply_times, default=None),
+            first_sent=first_sent,
+            last_acknowledged=last_acknowledged,
         )

@@ -6,10 +6,10 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
-from ...module_utils.records.events import Event
+from ...module_utils.records.events import Begins, Event
 from ...module_utils.records.measurements import tree
 from ...module_utils.records.measurements.checks import Commands
 from ...module_utils.records.measurements.endings import Ending
@@ -90,5 +90,6 @@ class InterruptedStep:
     """A step that was running when its run was killed."""
 
     key: str
-    events: Sequence[Event]  # the journal's events since the step began
+    begins: Begins
+    events: Iterator[Event]  # the journal's later events
     samples: Path  # the folder with the run's samples

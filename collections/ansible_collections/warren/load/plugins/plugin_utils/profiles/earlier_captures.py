@@ -13,9 +13,9 @@ from ...module_utils.records.measurements.profiles import (
     Profiles,
 )
 from ...module_utils.records.shapes import load
-from ...module_utils.text import untrusted
 from ...module_utils.text.units import number, pluralize
 from ..display.wording import display_path
+from ..results.stored_files import read_json
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable
@@ -49,7 +49,7 @@ def find_earlier_capture(folders: Iterable[Path], rows: list[Capture]) -> Earlie
         :MAX_FOLDERS_SEARCHED
     ]:
         try:
-            captures = load(Profiles, untrusted.load_json(untrusted.read_file(folder / "index.json"))).captures
+            captures = load(Profiles, read_json(folder / "index.json")).captures
             matches = [
                 row
                 for row in captures

@@ -17,7 +17,7 @@ from ..display.columns import Line, clean
 from ..display.wording import display_path
 from ..results.model import Results
 from ..results.results_error import ResultsError
-from .banner import banner, render
+from .banner import banner, render, report_lines
 from .content import content
 from .html import page
 from .junit import MISSING, run_suite
@@ -52,10 +52,10 @@ def files(document: Results, folder: Path, *, junit: bool = True, page: bool = T
     junit.xml is included only if ``junit`` is true and the junit-xml package is installed.
     """
     report = content(document)
+    text = render(report_lines(report, display_path(folder), "Everything is in"))
     if junit:
         report = dataclasses.replace(report, suite=run_suite(document, str(folder)))
-    text = render(screen_lines(document, folder))
-    return text_files(report, text) | ({PAGE: _page(document, folder, f"{text}\n")} if page else {})
+    return text_files(report, text) | ({PAGE: _page(document, folder, report, f"{text}\n")} if page else {})
 
 
 def text_files(report: Report, text: str) -> dict[str, bytes]:
@@ -85,10 +85,10 @@ def write_all(folder: Path, made: dict[str, bytes], write: t.Callable[[Path, byt
             yield name
 
 
-def _page(document: Results, folder: Path, text: str) -> bytes:
+def _page(document: Results, folder: Path, report: Report, text: str) -> bytes:
     """Return report.html. If rendering fails, return a page with the error and the text report."""
     try:
-        return page.render(document, folder)
+        return page.render(document, folder, report)
     except Exception as error:  # no error here may block the other reports or change the verdict
         reason = f"{PAGE} has only the text report, because drawing it failed ({type(error).__name__}: {error})."
     reason = Secrets().out_of(clean(reason))

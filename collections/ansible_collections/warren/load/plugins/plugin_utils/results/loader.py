@@ -15,6 +15,7 @@ from .migration import migrate
 from .model import Results
 from .plain_data import plain
 from .results_error import ResultsError, damaged
+from .stored_files import read_json
 
 SCHEMA = 1
 
@@ -26,7 +27,7 @@ def load(path: Path, *, masked: bool = True) -> Results:
     ``masked=False`` skips this slow step. The caller must then mask and sanitize any text that it displays.
     """
     try:
-        document = untrusted.load_json(untrusted.read_file(path), str(path))
+        document = read_json(path)
         if masked:
             document = plain(untrusted.clean(document, untrusted.sanitise_text))
     except OSError as error:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import datetime
+import functools
 import os
 import re
 from collections.abc import Mapping
@@ -14,10 +15,12 @@ from pathlib import Path
 
 from ...module_utils.files import write_whole
 from ...module_utils.node.state import state_folder
+from ...module_utils.records.measurement import tree_at
 from ..ansible_glue import shell
 from . import sudo_owner
-from .loader import load, parse_timestamp
+from .loader import parse_timestamp
 from .results_error import ResultsError
+from .stored_files import read_json
 
 RUN_ID = re.compile(r"\d{8}-\d{6}-[0-9a-f]{4}")
 
@@ -36,44 +39,54 @@ def run_folder(results_dir: str, run_id: str) -> Path:
 
 
 def find_run(results_dir: str, wanted: str) -> Path:
-    """Find a run's results.json by run id, by path, or as ``latest`` or ``previous`` (the run before the latest).
-
-    Raises ResultsError with a message that lists the available runs.
-    """
-    home = run_folder(results_dir, "")
-    runs = runs_in(home)
-    name = _folder_name(home, runs, wanted)
-    typed_path = Path(os.path.abspath(os.path.expanduser(wanted)))
-    candidates = [home / name / "results.json"] if name else []
-    if "/" in wanted or wanted.endswith(".json"):
-        candidates += [typed_path, typed_path / "results.json"]
-    for candidate in candidates:
-        if candidate.is_file():
-            return candidate.resolve()
-    missing = "no results before the latest run" if wanted == "previous" else f"no results of the run '{wanted}'"
-    available = _describe_runs(runs)
-    raise ResultsError(f"There are {missing} in {home}: {available}; give a run id, `latest`, `previous`, or a path.")
+    """Find one run's results.json. See RunFinder.find()."""
+    return RunFinder(results_dir).find(wanted)
 
 
-def _folder_name(home: Path, runs: list[str], wanted: str) -> str | None:
-    """Return the name in ``home`` that ``wanted`` stands for, or None if there is no latest or previous run."""
-    folder = home / wanted
-    if wanted in ("latest", "previous") and not (folder.is_symlink() and (folder / "results.json").is_file()):
-        candidates = runs if wanted == "latest" else _runs_before_latest(home, runs)
-        return candidates[-1] if candidates else None
-    if wanted and not folder.exists():
-        return next((run for run in runs if stored_id(home / run) == wanted), wanted)
-    return wanted
+class RunFinder:
+    """Finds runs in a results folder, which it lists at most once."""
 
+    def __init__(self, results_dir: str) -> None:
+        self.home = run_folder(results_dir, "")
 
-def _runs_before_latest(home: Path, runs: list[str]) -> list[str]:
-    """Return the runs before the one that ``latest`` links to, or else before the newest."""
-    latest = home / "latest"
-    ids = [stored_id(home / run) for run in runs]
-    latest_id = stored_id(latest.resolve())
-    if latest.is_symlink() and latest_id in ids:
-        return runs[: ids.index(latest_id)]
-    return runs[:-1]
+    @functools.cached_property
+    def _names(self) -> dict[str, str]:
+        return _names_by_id(self.home)
+
+    def find(self, wanted: str) -> Path:
+        """Find a run's results.json by run id, by path, or as ``latest`` or ``previous`` (the run before the latest).
+
+        Raises ResultsError with a message that lists the available runs.
+        """
+        name = self._folder_name(wanted)
+        typed_path = Path(os.path.abspath(os.path.expanduser(wanted)))
+        candidates = [self.home / name / "results.json"] if name else []
+        if "/" in wanted or wanted.endswith(".json"):
+            candidates += [typed_path, typed_path / "results.json"]
+        for candidate in candidates:
+            if candidate.is_file():
+                return candidate.resolve()
+        missing = "no results before the latest run" if wanted == "previous" else f"no results of the run '{wanted}'"
+        available = _describe_runs(list(self._names.values()))
+        raise ResultsError(
+            f"There are {missing} in {self.home}: {available}; give a run id, `latest`, `previous`, or a path."
+        )
+
+    def _folder_name(self, wanted: str) -> str | None:
+        """Return the name in the folder that ``wanted`` stands for, or None if there is no latest or previous run."""
+        folder = self.home / wanted
+        if wanted in ("latest", "previous") and not (folder.is_symlink() and (folder / "results.json").is_file()):
+            ids = list(self._names) if wanted == "latest" else self._ids_before_latest()
+            return self._names[ids[-1]] if ids else None
+        if state_folder.NAME.fullmatch(wanted) and not folder.exists():
+            return self._names.get(wanted, wanted)
+        return wanted
+
+    def _ids_before_latest(self) -> list[str]:
+        """Return the runs before the one that ``latest`` links to, or else before the newest."""
+        latest, ids = self.home / "latest", list(self._names)
+        latest_id = stored_id(latest.resolve())
+        return ids[: ids.index(latest_id)] if latest.is_symlink() and latest_id in ids else ids[:-1]
 
 
 def _describe_runs(runs: list[str]) -> str:
@@ -90,18 +103,22 @@ def runs_in(home: Path) -> list[str]:
 
     Users rename and copy these folders, so each run is listed once, in the order of its own start time.
     """
+    return list(_names_by_id(home).values())
+
+
+def _names_by_id(home: Path) -> dict[str, str]:
     try:
         folders = [
             folder for folder in home.iterdir() if not folder.is_symlink() and (folder / "results.json").is_file()
         ]
     except OSError:
-        return []
+        return {}
     name_by_id: dict[str, str] = {}
     entries = ((*_time_and_id(folder), folder.name) for folder in folders if not folder.name.startswith("."))
     # Among the copies of a run, prefer the folder that is named after its id.
     for _time, identifier, name in sorted(entries, key=lambda entry: (*entry[:2], entry[1] != entry[2], entry[2])):
         name_by_id.setdefault(identifier, name)
-    return list(name_by_id.values())
+    return name_by_id
 
 
 def stored_id(folder: Path) -> str:
@@ -114,8 +131,8 @@ def _time_and_id(folder: Path) -> tuple[str, str]:
     identifier, started = folder.name, None
     # If the folder's name is a generated run id, skip reading results.json, which is slow for thousands of runs.
     if not RUN_ID.fullmatch(identifier):
-        with contextlib.suppress(ResultsError, RecursionError):
-            run = load(folder / "results.json", masked=False)["run"]
+        with contextlib.suppress(OSError, ValueError, ResultsError):
+            run = tree_at(read_json(folder / "results.json"), "run")
             identifier, started = run_id(run), parse_timestamp(run.get("started"))
     if started and not RUN_ID.fullmatch(identifier):
         return f"{started.astimezone(datetime.UTC):%Y%m%d-%H%M%S}", identifier

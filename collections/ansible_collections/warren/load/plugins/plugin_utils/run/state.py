@@ -163,6 +163,14 @@ class AbortCause(t.TypedDict):
     remedy: str
 
 
+class FollowedJournal(t.TypedDict):
+    """What load/journal_so_far.py has kept of the journal's first ``size`` bytes."""
+
+    size: int
+    nodes: dict[str, str]
+    events: list[dict[str, object]]
+
+
 class FileMapping[T](MutableMapping[str, T]):
     """A mapping with one file for each key, so that processes can write different keys at the same time.
 
@@ -274,6 +282,7 @@ class RunState:
     steady = StoredValue(Lifetime.LOAD, False)  # whether the profilers have been told that the load is steady
     nodes_down = StoredValue[list[str]](Lifetime.LOAD, [])  # those that Warren has listed as down in any step
     lost_hosts = StoredValue[list[LostHost]](Lifetime.LOAD, [])
+    followed_journal = StoredValue[FollowedJournal](Lifetime.LOAD, {"size": 0, "nodes": {}, "events": []})
     profiles = StoredValue[Result](Lifetime.LOAD, {})
     further_misses = StoredValue[list[Judgement]](Lifetime.LOAD, [])  # of the runs on new clusters
     judgement = StoredValue[RunJudgement | None](Lifetime.LOAD, None)  # for the JUnit callback

@@ -65,10 +65,10 @@ class TaskHost:
         finally:
             action._remove_tmp_path(folder)
 
-    def get(self, path: str, dest: Path) -> None:
+    def get(self, path: str, dest: Path, offset: int = 0) -> None:
         """Copy a file from the host. It may be a key, so ssh must not print it with -vvv."""
         with ansible_compat.unlogged_output(self._action):
-            fetch(self._action, path, dest)
+            fetch(self._action, path, dest, offset=offset)
 
     def is_disk_full(self, path: str) -> bool:
         try:

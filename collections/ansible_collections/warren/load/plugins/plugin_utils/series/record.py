@@ -21,6 +21,7 @@ from ..results.loader import load
 from ..results.plain_data import encode
 from ..results.results_error import ResultsError, damaged
 from ..results.run_folders import point_latest, prepare, series_folder, write
+from ..results.stored_files import read_json
 from ..settings.declarations import SETTINGS
 from .migration import migrate
 
@@ -102,7 +103,7 @@ class Series:
             remedy = f"name one of {recent}" if recent else "leave it out"
             raise ResultsError(f"resume is {name!r}, but {home} has no such series of {kind}.yml: {remedy}.")
         try:
-            content = shapes.load(dict[str, object], untrusted.load_json(untrusted.read_file(path)))
+            content = shapes.load(dict[str, object], read_json(path))
             if (content.get("schema", SCHEMA), content.get("kind", kind)) != (SCHEMA, kind):
                 raise ResultsError(
                     f"{path} is from another playbook or a later release: resume it with the playbook and release "
@@ -111,6 +112,8 @@ class Series:
             saved = migrate(content)
         except OSError as error:
             raise ResultsError(f"{path} cannot be read ({error.strerror}): leave out resume.") from error
+        except untrusted.TooLarge as error:
+            raise ResultsError(str(error)) from error
         except ValueError as error:
             raise damaged(path, error) from error
         return cls(

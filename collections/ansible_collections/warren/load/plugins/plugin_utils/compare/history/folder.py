@@ -76,8 +76,6 @@ def read_runs(home: Path) -> Runs:
             _read(folder, runs)
         except ResultsError as error:
             runs.skipped.append(error.problem.rstrip("."))  # omit the remedy, which applies to single runs
-        except RecursionError:
-            runs.skipped.append(f"{folder / 'results.json'} is nested too deeply")
     runs.records.sort(key=lambda run: (run.started, run.id))
     runs.records = list(merge_releases(merge_equivalent_hosts(runs.records)))
     runs.accepted_starts = [run.started for run in runs.records if (runs.folders[run.id] / ACCEPTED).exists()]

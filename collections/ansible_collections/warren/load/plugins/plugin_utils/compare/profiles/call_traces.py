@@ -17,6 +17,7 @@ from ....module_utils.generator.side_by_side.spec import RAFT_WAIT, Trace, trace
 from ....module_utils.text import untrusted
 from ....module_utils.text.units import quantity
 from ...profiles.pprof.profile import Frame
+from ...results.stored_files import read_json
 from ..changes import FASTER, SLOWER, Change
 from .explanations import causes
 from .profile_gains import Gain, display_name
@@ -91,7 +92,7 @@ def _read(folder: Path, method: str) -> list[_Samples]:
 
     A call also waits for CPU work, and its wait for Raft includes the work of the state machine.
     """
-    trace = t.cast(Trace, untrusted.load_json(untrusted.read_file(folder / f"{trace_name(method)}.json")))
+    trace = t.cast(Trace, read_json(folder / f"{trace_name(method)}.json"))
     stacks, period = read_stacks(folder / "profiles" / trace["cpu"], "cpu") if trace["cpu"] else ({}, 1.0)
     cpu_counts = {stack: value / period for stack, value in stacks.items()}
     state_machine = StateMachine({writer: _parsed(counts) for writer, counts in trace.get("applied", {}).items()})

@@ -7,20 +7,18 @@
 from __future__ import annotations
 
 import collections
-import csv
-import gzip
+import dataclasses
 import re
 import statistics
 import typing as t
-import zlib
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
 from ....module_utils.generator.engine.recording import WRONG_REPLY_PREFIX
 from ....module_utils.records.measurements.calls import LatencyResult, ThroughputResult
 from ....module_utils.records.measurements.profiles import Capture
 from ....module_utils.records.measurements.tree import Measurements
+from ....module_utils.text import untrusted
 from ...profiles.analysis import OBSERVER_FUNCTIONS
 from ...profiles.earlier_captures import FILE
 from ...profiles.pprof import reading, views
@@ -28,21 +26,24 @@ from ...profiles.pprof.profile import Frame
 from ...results.loader import load
 from ...results.model import Results, program_of
 from ...results.results_error import ResultsError
+from ...results.stored_files import PastLimitError, Table
 
 CPU, ALLOCATIONS, HEAP = "CPU", "allocations", "heap"
 WAITING = "waiting"  # the time that goroutine dumps show
 PROCESSES = {"manager": "managers", "worker": "workers"}
 MIN_OVERLAP_SECONDS = 10.0  # a CPU profile must overlap the latency step this long, or for half the step if less
 
+Period = tuple[float, float]  # in Unix time
 Stack = tuple[Frame, ...]  # the outermost call first
 
 _MONITORING = re.compile(OBSERVER_FUNCTIONS)
 # A sample file without a "method" column is identified by a column that only that kind of file has.
 _METHOD_BY_COLUMN = {"attempts": "CreateService", "service_id": "DeleteService"}
+_MOST_METHODS = 1000
 _MOST_WARM_UP_CALLS = 1_000_000
 
 
-@dataclass(frozen=True)
+@dataclasses.dataclass(frozen=True)
 class ProfileUsage:
     """The CPU time (ns) or allocations (bytes) of all managers or all workers in one run.
 
@@ -85,25 +86,30 @@ def read_usage(folder: Path, *, heap: bool = False) -> tuple[dict[tuple[str, str
             rows_by_kind.setdefault(PROCESSES[row.kind], {}).setdefault(row.process, []).append(row)
     if not rows_by_kind:
         return {}, ["no profiles were taken (-e profile=true takes them)"]
-    try:
-        call_times = answered_calls(folder, document["measurements"])
-    except ValueError as error:
-        return {}, [str(error)]
     readers = [(CPU, _cpu), (ALLOCATIONS, _allocations)]
     if heap:
         readers.append((HEAP, _heap))
-    usages, problems = {}, []
+    usages, periods, problems = {}, {}, []
     for processes, by_name in rows_by_kind.items():
         for kind, reader in readers:
             has_cpu_profile = any(row.profile == "cpu" for process_rows in by_name.values() for row in process_rows)
             if (kind, processes) == (CPU, "workers") and not has_cpu_profile:
                 continue  # expected in large clusters and in release 0.2
             try:
-                counts_calls = processes == "managers" and kind != HEAP
                 captures = [reader(folder / "profiles", process_rows) for process_rows in by_name.values()]
-                usages[kind, processes] = _combine(captures, call_times if counts_calls else {}, document)
+                usages[kind, processes] = _combine(captures, document)
+                if processes == "managers" and kind != HEAP:
+                    periods[kind, processes] = _period(captures)
             except _UnusableError as error:
                 problems.append(str(error))
+    try:
+        counts = _count_calls(answered_calls(folder, document["measurements"]), periods.values())
+    except PastLimitError as error:
+        return {}, [error.problem]
+    except ValueError as error:
+        return {}, [str(error)]
+    for key, period in periods.items():
+        usages[key] = dataclasses.replace(usages[key], calls=counts[period])
     return usages, problems
 
 
@@ -148,7 +154,9 @@ def _stacks(folder: Path, row: Capture, sample_type: str) -> tuple[dict[Stack, f
     try:
         return read_stacks(folder / row.file, sample_type)
     except ValueError as error:
-        raise _UnusableError(f"profiles/{row.file} is missing or damaged") from error
+        is_past_limit = isinstance(error.__cause__, untrusted.TooLarge)
+        reason = str(error).rstrip(".") if is_past_limit else f"profiles/{row.file} is missing or damaged"
+        raise _UnusableError(reason) from error
 
 
 def read_stacks(path: Path, sample_type: str) -> tuple[dict[Stack, float], float]:
@@ -169,9 +177,23 @@ def read_stacks(path: Path, sample_type: str) -> tuple[dict[Stack, float], float
     return workload, max(1, profile.period)
 
 
-def _combine(captures: Sequence[_ProcessUsage], times: Mapping[str, list[float]], document: Results) -> ProfileUsage:
-    began = statistics.fmean(capture.began for capture in captures)
-    ended = statistics.fmean(capture.ended for capture in captures)
+def _period(captures: Sequence[_ProcessUsage]) -> Period:
+    return statistics.fmean(row.began for row in captures), statistics.fmean(row.ended for row in captures)
+
+
+def _count_calls(calls: Iterable[tuple[str, float]], periods: Iterable[Period]) -> dict[Period, dict[str, float]]:
+    """Return the number of calls in each period, by API method."""
+    counts: dict[Period, dict[str, float]] = {period: {} for period in periods}
+    for method, time in calls:
+        for (began, ended), by_method in counts.items():
+            by_method[method] = by_method.get(method, 0) + (began <= time <= ended)
+            if len(by_method) > _MOST_METHODS:
+                raise ValueError(f"samples/ has calls of more than {_MOST_METHODS} methods")
+    return counts
+
+
+def _combine(captures: Sequence[_ProcessUsage], document: Results) -> ProfileUsage:
+    began, ended = _period(captures)
     if not 0 < ended - began < float("inf"):
         raise _UnusableError("the list of profiles in results.json is damaged")
     stacks: dict[Stack, float] = collections.defaultdict(float)
@@ -185,7 +207,7 @@ def _combine(captures: Sequence[_ProcessUsage], times: Mapping[str, list[float]]
         period=max(capture.period for capture in captures),
         processes=len(captures),
         seconds=ended - began,
-        calls={method: sum(began <= time <= ended for time in call_times) for method, call_times in times.items()},
+        calls={},
         misses_latency=step_began is not None
         and step_ended is not None
         and min(ended, step_ended) - max(began, step_began) < min(MIN_OVERLAP_SECONDS, (step_ended - step_began) / 2),
@@ -193,32 +215,29 @@ def _combine(captures: Sequence[_ProcessUsage], times: Mapping[str, list[float]]
     )
 
 
-def answered_calls(folder: Path, measurements: Measurements) -> dict[str, list[float]]:
-    """Return the Unix times of the completed calls, by API method. Raises ValueError if a sample file is damaged."""
-    times: dict[str, list[float]] = {}
+def answered_calls(folder: Path, measurements: Measurements) -> Iterator[tuple[str, float]]:
+    """Yield (API method, Unix time of the reply) for each answered call. Wrong replies count too.
+
+    Raises ValueError if a sample file is damaged, which is a PastLimitError if it is past a limit.
+    """
     for path in sorted(folder.glob("samples/*-samples.csv.gz")):
+        table, damage = Table(path), f"samples/{path.name} is damaged"
+        if table.is_damaged:
+            raise ValueError(damage)
         try:
-            for method, time in _sampled_calls(path):
-                times.setdefault(method, []).append(time)
-        except (OSError, EOFError, zlib.error, csv.Error, ValueError, TypeError) as error:
-            raise ValueError(f"samples/{path.name} is damaged") from error
+            yield from _sampled_calls(table)
+        except ValueError as error:
+            raise ValueError(damage) from error
     for step in (measurements.latency, measurements.throughput):
-        for method, time in _warm_up_calls(step):
-            times.setdefault(method, []).append(time)
-    return times
+        yield from _warm_up_calls(step)
 
 
-def _sampled_calls(path: Path) -> Iterator[tuple[str, float]]:
-    """Yield (method, Unix time of the reply) for each answered call in a sample file. Wrong replies count too."""
-    with gzip.open(path, "rt", encoding="utf-8", newline="") as stream:
-        rows = csv.DictReader(stream)
-        columns = set(rows.fieldnames or ())
-        default_method = next((method for column, method in _METHOD_BY_COLUMN.items() if column in columns), "")
-        if {"origin_unix_s", "done_s"} <= columns:
-            for row in rows:
-                method = row.get("method") or default_method
-                if method and row["done_s"] and (row.get("error") or WRONG_REPLY_PREFIX).startswith(WRONG_REPLY_PREFIX):
-                    yield method, float(row["origin_unix_s"]) + float(row["done_s"])
+def _sampled_calls(table: Table) -> Iterator[tuple[str, float]]:
+    default_method = next((method for column, method in _METHOD_BY_COLUMN.items() if column in table.header), "")
+    if {"origin_unix_s", "done_s"}.issubset(table.header):
+        for method, origin, done, error in table.rows("method", "origin_unix_s", "done_s", "error"):
+            if (method or default_method) and done and (not error or error.startswith(WRONG_REPLY_PREFIX)):
+                yield method or default_method, float(origin) + float(done)
 
 
 def _warm_up_calls(step: LatencyResult | ThroughputResult) -> Iterator[tuple[str, float]]:

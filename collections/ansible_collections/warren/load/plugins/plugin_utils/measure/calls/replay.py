@@ -53,8 +53,11 @@ class ContainerSnapshot(t.NamedTuple):
 class Replay:
     def __init__(self, events: Sequence[ev.Event]) -> None:
         self._events = events
-        self.ledger = Ledger(events)
         self.history = container_history.RunHistory(events)
+
+    @functools.cached_property
+    def ledger(self) -> Ledger:
+        return Ledger(self._events)
 
     def of_kind[Kind: ev.Event](self, kind: type[Kind]) -> list[Kind]:
         return [event for event in self._events if isinstance(event, kind)]

@@ -8,7 +8,7 @@ from __future__ import annotations
 import mmap
 import typing as t
 from collections import Counter
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from pathlib import Path
 
 from ....module_utils.generator.checks import write_audit
@@ -31,7 +31,7 @@ class FileCheck(t.NamedTuple):
     canaries: Canaries
 
 
-def check(folder: Path, events: Sequence[Event], probe: str, at_risk_since: float) -> FileCheck:
+def check(folder: Path, events: Iterable[Event], probe: str, at_risk_since: float) -> FileCheck:
     """Search the files that a power cut saved in ``folder``. ``probe`` is the key of its `probe` step. Raises OSError.
 
     If the files show any id, they must have every acknowledged create whose delete was not sent. The kernel has had

@@ -8,11 +8,8 @@ from __future__ import annotations
 
 import contextlib
 import json
-import os
-from pathlib import Path
 
 from ...display.blocks import Chart
-from ...results.model import Results
 from . import charts_calls, charts_capacity, charts_cluster, charts_nodes, charts_processes, flame
 from .series import MALFORMED_DATA_ERRORS, ChartedRun
 
@@ -40,9 +37,8 @@ BUILDERS = (
 )
 
 
-def charts(document: Results, folder: str | os.PathLike[str]) -> list[Chart]:
-    """Return the charts for which the run in ``folder`` has data. A chart whose data is malformed is skipped."""
-    run = ChartedRun(document, Path(folder))
+def charts(run: ChartedRun) -> list[Chart]:
+    """Return the charts for which the run has data. A chart whose data is malformed is skipped."""
     built = []
     for build in BUILDERS:
         with contextlib.suppress(*MALFORMED_DATA_ERRORS, OSError):

@@ -95,7 +95,7 @@ def over_time(
     incidents = [span for span in run.spans if span.kind == "fault" or span.name == "no writes"]
     for index, span in enumerate([*incidents[:50], *steps[:150]]):
         area = {"type": "rect", "yref": "paper", "y0": 0, "y1": 1, "layer": "below", "line": {"width": 0}}
-        area |= {"x0": round(span.start, 3), "x1": round(run.end if span.end is None else span.end, 3)}
+        area |= {"x0": round(span.start, 3), "x1": round(run.axis.end if span.end is None else span.end, 3)}
         if span.kind == "step":
             areas.append(area | {"fillcolor": f"rgba(133,142,155,{0.16 if index % 2 else 0.09})"})
         elif span.end is not None or span.kind != "fault":
@@ -109,7 +109,7 @@ def over_time(
             "height": height,
             "hovermode": "x unified",
             "showlegend": True,
-            "xaxis": {"range": [0, run.end], "ticksuffix": " s", "hoverformat": ",.1f", "showgrid": False},
+            "xaxis": {"range": [0, run.axis.end], "ticksuffix": " s", "hoverformat": ",.1f", "showgrid": False},
             "yaxis": {"fixedrange": True, "rangemode": "tozero", **yaxis},
             "meta": {"time": True, "spans": labels},
             **layout,

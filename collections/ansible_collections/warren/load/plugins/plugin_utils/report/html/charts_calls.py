@@ -11,29 +11,22 @@ import itertools
 import math
 import re
 import statistics
-from collections import defaultdict
 from collections.abc import Iterator
 
 from ....module_utils.stats.quantiles import quantile
 from ....module_utils.stats.summaries import has_enough_samples
 from ....module_utils.text.units import number, pluralize, quantity
 from ...display.blocks import Chart
+from ...measure.calls.counted_times import SortedTimes
 from . import charts_base as base
-from .series import ChartedRun, Points, Row, SampledCalls, without_round
+from .bins import CallBins
+from .series import ChartedRun, Row
 
 COLORS = {"reads": base.BLUE, "polls": base.TEAL, "creates": base.GREEN, "deletes": base.PURPLE}
 MIN_PLOTTED_MS = 0.01  # the lowest response time plotted, in ms, because a logarithmic axis cannot show zero
 HEAT_ROWS = 32
 # The heat map's color scale. Its stops are close together at the low end, so that cells with few calls stay visible.
 HEAT = [[0, "rgba(59,130,246,0.4)"], [0.15, "rgba(59,130,246,0.9)"], [0.5, "#a855f7"], [1, "#f59e0b"]]
-
-
-def _answered(run: ChartedRun, *kinds: str) -> Points:
-    return [call for calls in run.calls if calls.kind in kinds for call in calls.answered if 0 <= call[0] < run.end]
-
-
-def _failed(run: ChartedRun) -> list[tuple[float, float, str]]:
-    return [call for calls in run.calls for call in calls.failed if 0 <= call[0] < run.end]
 
 
 def _log_axis(low: float, high: float) -> Row:
@@ -45,18 +38,16 @@ def _log_axis(low: float, high: float) -> Row:
     return {"type": "log", "range": [log_low, log_high], "tickvals": ticks, "ticktext": texts, "hoverformat": ",.2f"}
 
 
-def _markers(run: ChartedRun, name: str, points: Points, color: str, symbol: str) -> list[Row]:
+def _markers(run: ChartedRun, name: str, calls: CallBins, color: str, symbol: str) -> list[Row]:
     """Return a trace that marks the slowest call in each time bin."""
-    slowest = [
-        (x, max(latencies)) for x, latencies in zip(run.bin_centers, run.binned(points), strict=True) if latencies
-    ]
+    slowest = [(x, max(latencies)) for x, latencies in zip(run.axis.centers, calls.by_bin(), strict=True) if latencies]
     trace: Row = {"type": "scatter", "mode": "markers", "name": name, "marker": {"color": color, "symbol": symbol}}
     trace |= {"x": [x for x, _y in slowest], "y": [round(max(y, MIN_PLOTTED_MS), 3) for _x, y in slowest]}
     return [trace | {"hovertemplate": "%{y:,.2f} ms"}] if slowest else []
 
 
 def _failure_markers(run: ChartedRun) -> list[Row]:
-    return _markers(run, "failed", [(time, took) for time, took, _error in _failed(run)], base.RED, "x")
+    return _markers(run, "failed", run.calls.failed, base.RED, "x")
 
 
 def _limits(run: ChartedRun) -> list[tuple[str, float]]:
@@ -73,18 +64,18 @@ def percentiles(run: ChartedRun) -> Iterator[Chart]:
 
     If a typical bin has too few reads to estimate the p99, the maximum is drawn instead.
     """
-    reads = _answered(run, "reads", "polls")
-    bins = [sorted(latencies) for latencies in run.binned(reads)]
+    reads = run.calls.of("reads", "polls")
+    bins = [SortedTimes(counts) for counts in reads.by_bin()]
     typical_count = statistics.median_low([len(latencies) for latencies in bins if latencies] or [0])
     tail, tail_q = ("p99", 0.99) if has_enough_samples(typical_count, 0.99) else ("max", 1.0)
     middle = [("p95", 0.95, base.TEAL)] if has_enough_samples(typical_count, 0.95) else []
     data: list[Row] = []
-    if reads:
+    if reads.sent.count:
         for name, share, color in (("p50", 0.5, base.BLUE), *middle, (tail, tail_q, base.ORANGE)):
             values = [max(quantile(latencies, share), MIN_PLOTTED_MS) if latencies else None for latencies in bins]
-            data.append(base.line(name, run.bin_centers, values, color) | {"hovertemplate": "%{y:,.2f} ms"})
-    data += _markers(run, "slowest create", _answered(run, "creates"), base.GREEN, "diamond")
-    data += _markers(run, "slowest delete", _answered(run, "deletes"), base.PURPLE, "square")
+            data.append(base.line(name, run.axis.centers, values, color) | {"hovertemplate": "%{y:,.2f} ms"})
+    data += _markers(run, "slowest create", run.calls.of("creates"), base.GREEN, "diamond")
+    data += _markers(run, "slowest delete", run.calls.of("deletes"), base.PURPLE, "square")
     data += _failure_markers(run)
     if not data:
         return
@@ -96,16 +87,16 @@ def percentiles(run: ChartedRun) -> Iterator[Chart]:
         (index for index, latencies in enumerate(bins) if latencies), key=lambda index: -quantile(bins[index], tail_q)
     )[:5]
     rows = [
-        (index * run.bin_width, len(bins[index]), quantile(bins[index], 0.5), quantile(bins[index], tail_q))
+        (index * run.axis.width, len(bins[index]), quantile(bins[index], 0.5), quantile(bins[index], tail_q))
         for index in worst_bins
     ]
-    summary = f"Response time of reads and outage polls per {run.bin_width} s, counted from the planned send time"
+    summary = f"Response time of reads and outage polls per {run.axis.width} s, counted from the planned send time"
     for statistic, value in _limits(run):
         name, share = ("p50", 0.5) if statistic == "p50" else (tail, tail_q)
         if bins_over := [
             index for index, latencies in enumerate(bins) if latencies and quantile(latencies, share) > value
         ]:
-            summary += f"; {name} first exceeded {quantity(value, 'ms')} at {bins_over[0] * run.bin_width} s"
+            summary += f"; {name} first exceeded {quantity(value, 'ms')} at {bins_over[0] * run.axis.width} s"
     if rows:
         summary += f"; {tail} was highest at {rows[0][0]} s, with {quantity(rows[0][3], 'ms')}"
     yield Chart(
@@ -119,21 +110,21 @@ def percentiles(run: ChartedRun) -> Iterator[Chart]:
 
 def heat_map(run: ChartedRun) -> Iterator[Chart]:
     """Chart the number of calls by time and response time."""
-    calls = _answered(run, *COLORS)
-    if not calls:
+    calls = run.calls.of(*COLORS)
+    if not calls.sent.count:
         return
-    response_times = [took for _time, took in calls]
-    low = max(min(response_times), MIN_PLOTTED_MS)
-    high = max(4 * low, *response_times)
+    bins = calls.by_bin()
+    low = max(min(map(min, filter(None, bins))), MIN_PLOTTED_MS)
+    high = max(4 * low, *map(max, filter(None, bins)))
     edges = [round(low * (high / low) ** (row / HEAT_ROWS), 4) for row in range(HEAT_ROWS + 1)]
-    cells = [[0] * len(run.bin_centers) for _row in range(HEAT_ROWS)]
-    for column, latencies in enumerate(run.binned(calls)):
-        for took in latencies:
-            cells[bisect.bisect_right(edges, took, 1, HEAT_ROWS) - 1][column] += 1
+    cells = [[0] * len(run.axis.centers) for _row in range(HEAT_ROWS)]
+    for column, counts in enumerate(bins):
+        for took, count in counts.items():
+            cells[bisect.bisect_right(edges, took, 1, HEAT_ROWS) - 1][column] += count
     heat = {
         "type": "heatmap",
-        "x0": run.bin_width / 2,
-        "dx": run.bin_width,
+        "x0": run.axis.width / 2,
+        "dx": run.axis.width,
         "y": edges,
         "zmin": 1,
         "hoverongaps": False,
@@ -162,7 +153,8 @@ def heat_map(run: ChartedRun) -> Iterator[Chart]:
     yield Chart(
         "latency-heat",
         base.title_with_caveats(run, "Latency heat map", "simulator"),
-        f"All {pluralize(len(calls), 'answered call')} by time and response time; the color shows the number of calls.",
+        f"All {pluralize(calls.sent.count, 'answered call')} by time and response time; the color shows the number of "
+        "calls.",
         base.over_time(
             run,
             [heat, *failures],
@@ -182,31 +174,28 @@ def heat_map(run: ChartedRun) -> Iterator[Chart]:
 
 def throughput(run: ChartedRun) -> Iterator[Chart]:
     """Chart the calls per second by kind, including failed calls. The table lists the errors."""
-    failed = _failed(run)
-    by_kind = {kind: _answered(run, kind) for kind in COLORS} | {"failed": [call[:2] for call in failed]}
+    answered = {kind: calls for kind in COLORS if (calls := run.calls.of(kind)).sent.count}
+    failed, errors = run.calls.failed.sent, run.calls.errors
+    by_kind = answered | ({"failed": run.calls.failed} if failed.count else {})
     data: list[Row] = [
         {
             "type": "bar",
             "name": kind,
-            "x": run.bin_centers,
-            "width": run.bin_width,
-            "y": [round(len(latencies) / run.bin_width, 3) or None for latencies in run.binned(calls)],
+            "x": run.axis.centers,
+            "width": run.axis.width,
+            "y": [round(sum(counts.values()) / run.axis.width, 3) or None for counts in calls.by_bin()],
             "marker": {"color": COLORS.get(kind, base.RED), "line": {"width": 0}},
         }
         for kind, calls in by_kind.items()
-        if calls
     ]
     if not data:
         return
-    errors = defaultdict(list)
-    for time, _took, error in failed:
-        errors[error].append(time)
-    rows = [(kind, [time for time, _took in calls]) for kind, calls in by_kind.items() if calls and kind != "failed"]
-    rows += [(f"failed: {error}", times) for error, times in sorted(errors.items(), key=lambda pair: -len(pair[1]))]
+    rows = [(kind, calls.sent) for kind, calls in answered.items()]
+    rows += [(f"failed: {error}", times) for error, times in sorted(errors.items(), key=lambda pair: -pair[1].count)]
     outcome = "none failed"
-    if failed:
+    if failed.count:
         codes = [match[1] for error in errors if (match := re.search(r"\(([A-Z_]+)\)$", error))]
-        outcome = f"{len(failed)} failed between {number(min(failed)[0])} and {number(max(failed)[0])} s"
+        outcome = f"{failed.count} failed between {number(failed.first)} and {number(failed.last)} s"
         outcome += f" ({', '.join(dict.fromkeys(codes))})" if codes else ""
     yield Chart(
         "calls",
@@ -215,26 +204,15 @@ def throughput(run: ChartedRun) -> Iterator[Chart]:
         base.over_time(run, data, base.axis("calls/s"), 230, barmode="stack"),
         base.table(
             ["Calls", "Count", "First (s)", "Last (s)"],
-            [(name, len(times), min(times), max(times)) for name, times in rows],
+            [(name, times.count, times.first, times.last) for name, times in rows],
         ),
     )
 
 
-def _name(calls: SampledCalls) -> str:
-    step = without_round(calls.step)
-    return f"reads ({step})" if calls.kind == "reads" else calls.kind
-
-
 def distribution(run: ChartedRun) -> Iterator[Chart]:
     """Chart the response time by percentile, with the tail stretched as in HdrHistogram's plots."""
-    groups: dict[str, list[float]] = defaultdict(list)
-    for calls in run.calls:
-        groups[_name(calls)] += [took for _time, took in calls.answered]
-    ordered = {
-        name: sorted(latencies)
-        for name, latencies in sorted(groups.items(), key=lambda pair: -len(pair[1]))
-        if latencies
-    }
+    groups = ((name, SortedTimes(calls.total())) for (_kind, name), calls in run.calls.answered.items())
+    ordered = {name: latencies for name, latencies in sorted(groups, key=lambda pair: -len(pair[1])) if latencies}
     if not ordered:
         return
     data: list[Row] = []

@@ -7,25 +7,21 @@
 from __future__ import annotations
 
 import bisect
-import contextlib
 import itertools
-import math
 import typing as t
 from collections import defaultdict
 from collections.abc import Iterator
 
-from ....module_utils.generator.polling.record_watch import container_times
-from ....module_utils.records.container_ids import ServiceLogs
-from ....module_utils.records.events import Ended, WorkersReady
-from ....module_utils.records.measurement import value_at
 from ....module_utils.text.units import number, pluralize, quantity
 from ...display.blocks import Chart
 from ...measure.containers.anatomy import MEANING
 from ...phases import standalone_phase
 from . import charts_base as base
-from .series import NODES, ChartedRun, Points, Row, Span, finite_float, rows, without_round
+from .bins import Points
+from .call_series import without_round
+from .journal_series import finite_float
+from .series import ChartedRun, Row, Span
 
-MAX_CURVE_POINTS = 1500  # maximum points per curve
 TIMELINE_ROWS = 24
 SPAN_COLORS = {"step": base.BLUE, "beside": base.GRAY, "leader": base.GREEN, "fault": base.RED}
 
@@ -41,7 +37,7 @@ def timeline(run: ChartedRun) -> Iterator[Chart]:
     data, labels, table_rows = [], [], []
     for row, (name, spans) in enumerate(itertools.islice(lanes.items(), TIMELINE_ROWS)):
         broken = [span.kind == "step" and (span.name in failed_phases or span.end is None) for span in spans]
-        ends = [run.end if span.end is None else span.end for span in spans]
+        ends = [run.axis.end if span.end is None else span.end for span in spans]
         colors = [SPAN_COLORS.get("fault" if is_broken else spans[0].kind, base.ORANGE) for is_broken in broken]
         title = f"{name} (did not complete)" if any(broken) else name
         data.append(
@@ -82,78 +78,14 @@ def timeline(run: ChartedRun) -> Iterator[Chart]:
     )
 
 
-class _Service(t.NamedTuple):
-    """The events of one service, from the journal and the samples. Times are seconds since the run began."""
-
-    name: str
-    sent_at: float
-    deleted_at: float
-    replicas: Points
-    running: Points
-    placed: dict[str, float]
-
-
-def _services(run: ChartedRun) -> tuple[list[_Service], dict[str, float]]:
-    """Return the services that the run created, excluding probes, and each container's end time by id."""
-    start, times = run.start_unix_time, container_times(run.events)
-    services = [
-        _Service(
-            log.create.service,
-            log.create.t - start,
-            log.deleted - start,
-            [
-                (log.create.t - start, log.create.replicas),
-                *((step.began - start, step.replicas) for step in log.rollouts),
-            ],
-            [(at - start, count) for at, count in log.running],
-            {container: times.came[container] - start for container in log.ids},
-        )
-        for log in ServiceLogs(run.events).by_id.values()
-        if log.create
-    ]
-    _add_sampled_start_times(run, {service.name: service for service in services})
-    return services, {container: at - start for container, at in times.ended.items()}
-
-
-def _add_sampled_start_times(run: ChartedRun, by_name: dict[str, _Service]) -> None:
-    """Add the containers' start times from the sample files to the services.
-
-    These times are more precise than those in the journal, and need no clock correction.
-    """
-    running_times: dict[str, dict[str, float]] = defaultdict(dict)
-    for _name, path in run.files("*-samples"):
-        columns = ("container", "service", "scheduling_latency_s", "create_to_running_s")
-        for container, name, to_placed, to_running in rows(path, *columns):
-            if not container:
-                break  # this file has no container samples
-            if name in by_name:
-                with contextlib.suppress(ValueError):
-                    by_name[name].placed[container] = by_name[name].sent_at + max(0.0, finite_float(to_placed))
-                with contextlib.suppress(ValueError):
-                    running_times[name].setdefault(container, by_name[name].sent_at + finite_float(to_running))
-    for name, times in running_times.items():
-        service = by_name[name]
-        first_polled = min(service.running, default=(math.inf, 0))[0]
-        service.running.extend(
-            (time, count) for count, time in enumerate(sorted(times.values()), 1) if time < first_polled
-        )
-
-
 def _running_total(run: ChartedRun, changes: Points) -> Points:
     """Return the cumulative sum of the (time, change) points, as a curve that spans the whole run."""
-    tick = max(0.01, run.end / MAX_CURVE_POINTS)
     point_by_tick: dict[int, tuple[float, float]] = {}
     total = 0.0
-    for time, change in sorted(point for point in changes if point[0] <= run.end):
+    for time, change in sorted(point for point in changes if point[0] <= run.axis.end):
         total += change
-        point_by_tick[int(max(time, 0) / tick)] = (round(max(time, 0), 3), total)
-    return [(0, 0), *point_by_tick.values(), (run.end, total)]
-
-
-def _level_changes(levels: Points, until: float) -> Points:
-    """Convert (time, level) points to (time, change) points. The level starts at 0, and returns to 0 at ``until``."""
-    points = [(0.0, 0.0), *sorted(level for level in levels if level[0] < until), (until, 0.0)]
-    return [(time, level - before) for (_time, before), (time, level) in itertools.pairwise(points)]
+        point_by_tick[int(max(time, 0) / run.axis.tick)] = (round(max(time, 0), 3), total)
+    return [(0, 0), *point_by_tick.values(), (run.axis.end, total)]
 
 
 def _step_line(name: str, points: Points, color: str, **style: object) -> Row:
@@ -173,18 +105,10 @@ def _missed_heartbeats_text(run: ChartedRun) -> str:
 
 def containers(run: ChartedRun) -> Iterator[Chart]:
     """Chart how many containers were requested, scheduled and running."""
-    services, end_times = _services(run)
-    if not services or standalone_phase(run.document):  # a capacity search keeps no samples of its containers
+    # A capacity search keeps no samples of its containers.
+    if not run.journal.has_services or standalone_phase(run.document):
         return
-    changes: dict[str, Points] = {"created": [], "scheduled": [], "running": []}
-    for service in services:
-        changes["created"] += _level_changes(service.replicas, service.deleted_at)
-        changes["running"] += _level_changes(service.running, service.deleted_at)
-        for container, placed_at in service.placed.items():
-            changes["scheduled"] += _level_changes(
-                [(placed_at, 1)], min(service.deleted_at, end_times.get(container, math.inf))
-            )
-    curves = {name: _running_total(run, points) for name, points in changes.items()}
+    curves = {name: _running_total(run, points) for name, points in run.journal.changes.items()}
     peaks = {name: max(curve, key=lambda point: point[1]) for name, curve in curves.items()}
     data = [
         _step_line("created", curves["created"], base.GRAY, dash="dot"),
@@ -218,22 +142,19 @@ def workers(run: ChartedRun) -> Iterator[Chart]:
     curves: dict[str, Points] = {}
     ready_at_start = run.document["environment"].get("workers_ready")
     start = run.start_unix_time
-    polled: Points = [(event.t - start, event.ready) for event in run.events if isinstance(event, WorkersReady)]
+    polled: Points = list(run.journal.ready_workers)
     down_nodes: set[str] = set()
     recovery = run.measurements.recovery
     for change in recovery.changes:
         down_nodes = down_nodes | {change.node} if change.status == "down" else down_nodes - {change.node}
         if recovery.ready_most is not None:
             polled.append((change.time - start, recovery.ready_most - len(down_nodes)))
-    for event in run.events:
-        if isinstance(event, Ended) and (ready := value_at(event.result, "measurements.nodes_ready")) is not None:
-            polled.append((event.t - start, ready))
     if polled:
         initial = [(0.0, finite_float(ready_at_start))] if ready_at_start else []
         curves["ready"] = initial + sorted(polled, key=lambda point: point[0])
     # Warren's node gauge keeps its last value when a count drops to 0, so use it only to show that workers were lost.
     for process, metrics in run.metrics.items():
-        if points := [point for point in metrics.get(NODES + 'role="worker",status="down"}', []) if point[1] > 0]:
+        if points := list(metrics.workers_down.values()):
             curves[f"down, per {process.name}'s metrics"] = points
     most_ready = max((count for _time, count in curves.get("ready", [])), default=0)
     loss_times = [

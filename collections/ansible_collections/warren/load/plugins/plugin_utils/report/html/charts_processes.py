@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import dataclasses
 import itertools
-import math
 import statistics
 import typing as t
 from collections import Counter, defaultdict
@@ -20,9 +19,8 @@ from ....module_utils.text.units import quantity
 from ...display.blocks import Chart
 from ...display.columns import clean
 from . import charts_base as base
-from .series import RAFT, ChartedProcess, ChartedRun, Points, Row, host_label
-
-Curve = list[float | None]
+from .bins import Curve
+from .series import ChartedProcess, ChartedRun, Row, host_label
 
 MEGABYTE = 1 << 20
 MAX_SEPARATE_LINES = 6  # with more workers or hosts than this, a chart shows one band instead of a line for each
@@ -45,39 +43,13 @@ def _kinds(run: ChartedRun, processes: t.Iterable[ChartedProcess]) -> dict[Chart
     return {process: recorded.get(process.name) or guessed.get(process.name, "worker") for process in processes}
 
 
-def _peaks(run: ChartedRun, points: Points, scale: float = 1.0, cap: float = math.inf) -> Curve:
-    """Return the largest value in each time bin, times ``scale`` and capped at ``cap``. An empty bin has None."""
-    return [min(max(values) * scale, cap) if values else None for values in run.binned(points)]
-
-
-def _rates(points: Points) -> Points:
-    """Return a counter's rate per second at the middle of each interval, skipping resets caused by restarts."""
-    pairs = itertools.pairwise(points)
-    return [((t0 + t1) / 2, (v1 - v0) / (t1 - t0)) for (t0, v0), (t1, v1) in pairs if t1 > t0 and v1 >= v0]
-
-
-def _fill_gauge(run: ChartedRun, process: ChartedProcess, points: Points) -> Points:
-    """Return a gauge's points, with the current value repeated at the start of each time bin while the process ran.
-
-    ``points`` has a point only where the value changed. A NaN value starts a gap, which is not filled.
-    """
-    rss_samples = run.usage.get(process, {}).get("rss_bytes")
-    last_time = rss_samples[-1][0] if rss_samples else max(series[-1][0] for series in run.metrics[process].values())
-    filled = []
-    for (time, value), (until, _next) in itertools.pairwise([*points, (last_time, math.nan)]):
-        if not math.isnan(value):
-            bin_indexes = range(max(0, math.ceil(time / run.bin_width)), math.ceil(min(until, run.end) / run.bin_width))
-            filled += [(time, value), *((float(index * run.bin_width), value) for index in bin_indexes)]
-    return filled
-
-
 def _curve_points(run: ChartedRun, curve: Curve) -> tuple[list[float], Curve]:
     """Return a curve's times and values. The curve is broken only at gaps longer than twice the sampling interval."""
     filled_indexes = [index for index, value in enumerate(curve) if value is not None]
     pairs = list(itertools.pairwise(filled_indexes))
     usual_gap = statistics.median_low([after - before for before, after in pairs] or [1])
     drawn_indexes = sorted(filled_indexes + [before + 1 for before, after in pairs if after - before > 2 * usual_gap])
-    return [run.bin_centers[index] for index in drawn_indexes], [curve[index] for index in drawn_indexes]
+    return [run.axis.centers[index] for index in drawn_indexes], [curve[index] for index in drawn_indexes]
 
 
 def _peak(curve: Curve) -> float:
@@ -90,7 +62,7 @@ def _band(run: ChartedRun, label: str, curves: list[Curve]) -> list[Row]:
 
     def across(name: str, pick: Callable[[list[float]], float], width: float) -> Row:
         values = [pick(column) if column else None for column in columns]
-        trace = base.line(name, run.bin_centers, values, base.GRAY, width=width)
+        trace = base.line(name, run.axis.centers, values, base.GRAY, width=width)
         return trace | {"legendgroup": label, "mode": "lines"}
 
     return [
@@ -146,7 +118,7 @@ def _chart_by_process(
             for process in sorted(group)
         ]
     table_rows = [
-        (names[process], peaks[process], curves[process].index(peaks[process]) * run.bin_width) for process in ranked
+        (names[process], peaks[process], curves[process].index(peaks[process]) * run.axis.width) for process in ranked
     ]
     top_row = next(
         (row for process, row in zip(ranked, table_rows, strict=True) if kinds[process] != "other"), table_rows[0]
@@ -170,9 +142,9 @@ def _chart_by_process(
 
 def cpu(run: ChartedRun) -> Iterator[Chart]:
     """Chart each process's CPU use. For a process that the sampler could not observe, use its Prometheus metrics."""
-    counters = {process: metrics.get("process_cpu_seconds_total", []) for process, metrics in run.metrics.items()}
-    counters |= {process: usage["cpu_s"] for process, usage in run.usage.items() if usage["cpu_s"]}
-    curves = {process: _peaks(run, _rates(points), 100) for process, points in counters.items()}
+    rates = {process: metrics.cpu for process, metrics in run.metrics.items()}
+    rates |= {process: usage.cpu for process, usage in run.usage.items() if usage.cpu.last}
+    curves = {process: rate.peaks.curve(100) for process, rate in rates.items()}
     yield from _chart_by_process(run, "cpu", "CPU by process", "CPU use, where 100 % is one core", "%", curves)
 
 
@@ -182,9 +154,9 @@ def host_cpu(run: ChartedRun) -> Iterator[Chart]:
     # The busy time is that of the whole machine, even in a container.
     cores = {host_label(host["name"]): host.get("_machine_cores", host.get("cores")) or 0 for host in hosts}
     curves = {
-        process: _peaks(run, _rates(metrics["cpu_busy_s"]), 100 / cores[process.host], cap=100)
+        process: metrics.host_cpu.peaks.curve(100 / cores[process.host], cap=100)
         for process, metrics in run.metrics.items()
-        if "cpu_busy_s" in metrics and cores.get(process.host)
+        if metrics.host_cpu.last and cores.get(process.host)
     }
     description = "CPU use of all programs on a host, where 100 % is all its cores"
     saturated_bins = {
@@ -192,7 +164,7 @@ def host_cpu(run: ChartedRun) -> Iterator[Chart]:
     }
     if any(saturated_bins.values()):
         host = max(saturated_bins, key=saturated_bins.__getitem__)
-        intervals = f"{saturated_bins[host]} of {len(run.bin_centers)} intervals"
+        intervals = f"{saturated_bins[host]} of {len(run.axis.centers)} intervals"
         description += f"; {clean(host)} reached {SATURATED_CPU_PERCENT} % in {intervals}"
     yield from _chart_by_process(
         run, "host-cpu", "CPU by host", description, "%", curves, height=230, yaxis={"range": [0, 105]}
@@ -201,14 +173,13 @@ def host_cpu(run: ChartedRun) -> Iterator[Chart]:
 
 def memory(run: ChartedRun) -> Iterator[Chart]:
     """Chart each process's resident memory."""
-    gauge = "process_resident_memory_bytes"
     sizes = {
-        process: _fill_gauge(run, process, metrics[gauge])
+        process: metrics.resident.peaks
         for process, metrics in run.metrics.items()
-        if gauge in metrics
+        if metrics.resident.peaks.last_time is not None
     }
-    sizes |= {process: usage["rss_bytes"] for process, usage in run.usage.items() if usage["rss_bytes"]}
-    curves = {process: _peaks(run, points, 1 / MEGABYTE) for process, points in sizes.items()}
+    sizes |= {process: usage.resident for process, usage in run.usage.items() if usage.resident.last_time is not None}
+    curves = {process: peaks.curve(1 / MEGABYTE) for process, peaks in sizes.items()}
     limits = [
         base.limit_line(f"{entry['label']} limit", entry["limit"])
         for entry in run.document["judgement"]["objectives"]
@@ -222,11 +193,7 @@ def memory(run: ChartedRun) -> Iterator[Chart]:
 
 def goroutines(run: ChartedRun) -> Iterator[Chart]:
     """Chart the goroutine count of each process that exports it."""
-    curves = {
-        process: _peaks(run, _fill_gauge(run, process, metrics["go_goroutines"]))
-        for process, metrics in run.metrics.items()
-        if "go_goroutines" in metrics
-    }
+    curves = {process: metrics.goroutines.peaks.curve() for process, metrics in run.metrics.items()}
     description = "Goroutines of each process that exports them"
     if rate := run.measurements.resources.goroutines_growth:
         description += f"; the fastest sustained growth is {_estimate_text(rate)} per minute"
@@ -235,14 +202,7 @@ def goroutines(run: ChartedRun) -> Iterator[Chart]:
 
 def raft(run: ChartedRun) -> Iterator[Chart]:
     """Chart the mean Raft commit time between consecutive metrics scrapes."""
-    curves = {}
-    for process, metrics in run.metrics.items():
-        sums = dict(metrics.get(f"{RAFT}_sum", []))
-        scrapes = [(time, count, sums[time]) for time, count in metrics.get(f"{RAFT}_count", []) if time in sums]
-        means = [
-            (time, (s1 - s0) / (n1 - n0)) for (_time, n0, s0), (time, n1, s1) in itertools.pairwise(scrapes) if n1 > n0
-        ]
-        curves[process] = _peaks(run, [point for point in means if point[1] >= 0], 1e3)
+    curves = {process: metrics.raft_commit.peaks.curve(1e3) for process, metrics in run.metrics.items()}
     description = "Mean time of a Raft commit, averaged between two metrics scrapes"
     yield from _chart_by_process(
         run, "raft", "Raft commit time", description, "ms", curves, height=230, connect_gaps=True
@@ -252,22 +212,13 @@ def raft(run: ChartedRun) -> Iterator[Chart]:
 def soak(run: ChartedRun) -> Iterator[Chart]:
     """Chart the growth of memory and open files under steady load, with the measured growth rates."""
     kinds, resources = {row.name: row.kind for row in run.processes}, run.measurements.resources
-    start = run.measurements.hold.started
-    if start is None:
-        return
-    start -= run.start_unix_time
-    end = max(
-        (span.end or run.end for span in run.spans if span.start <= start + 1 and span.kind == "step"), default=run.end
-    )
-    for column, key, title, unit, scale, rate in (
-        ("private_bytes", "memory", "private memory", "MB", 1 / MEGABYTE, resources.memory_growth),
-        ("open_files", "open_files", "open files", "", 1, resources.open_files_growth),
+    usages = {process: usage for process, usage in run.usage.items() if kinds.get(process.name) != "other"}
+    private = {process: usage.private_bytes.peaks.curve(1 / MEGABYTE) for process, usage in usages.items()}
+    open_files = {process: usage.open_files.peaks.curve() for process, usage in usages.items()}
+    for curves, key, title, unit, rate in (
+        (private, "memory", "private memory", "MB", resources.memory_growth),
+        (open_files, "open_files", "open files", "", resources.open_files_growth),
     ):
-        curves = {}
-        for process, usage in run.usage.items():
-            hold_points = [point for point in usage[column] if start <= point[0] <= end]
-            if hold_points and kinds.get(process.name) != "other":
-                curves[process] = _peaks(run, [(time, value - hold_points[0][1]) for time, value in hold_points], scale)
         description = f"Change in {title} since the hold began"
         if rate:
             description += f"; the fastest sustained growth is {_estimate_text(rate)} {unit or 'files'} per minute"

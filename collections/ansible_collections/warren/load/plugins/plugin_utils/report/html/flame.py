@@ -42,9 +42,11 @@ def flame_graphs(run: ChartedRun) -> Iterator[Chart]:
             row for row in candidates if row.profile == profile and busiest and row.process == busiest.process
         ]
         for row in sorted(candidates, key=lambda row: -((row.cpu if profile == "cpu" else row.rss_before) or 0)):
+            path = run.folder / "profiles" / Path(row.file).name
             try:
-                parsed = reading.read(run.folder / "profiles" / Path(row.file).name)
-            except ProfileError:
+                parsed = reading.read(path)
+            except ProfileError as error:
+                run.left_out += [str(error)] if path.is_file() else []
                 continue
             if any(sample.values[parsed.column()] > 0 for sample in parsed.samples):
                 yield _chart(run, row, parsed)

@@ -9,12 +9,22 @@ from __future__ import annotations
 import dataclasses
 from pathlib import Path
 
+from ...display.columns import clean
+from ...explain.findings.evidence import Finding
 from ...results.model import Results
-from ..content import content
+from ..model import Report
+from ..screen import warn
 from . import charts
 from .layout import report_page
+from .series import ChartedRun
 
 
-def render(document: Results, folder: Path) -> bytes:
-    """Render a run's HTML report, with charts drawn from the sample files in ``folder``."""
-    return report_page(dataclasses.replace(content(document), charts=charts.charts(document, folder)), folder)
+def render(document: Results, folder: Path, report: Report) -> bytes:
+    """Render a run's ``report`` with charts from the files in ``folder``. Warn of each that is past a limit."""
+    run = ChartedRun(document, folder)
+    drawn = charts.charts(run)
+    left_out = [Finding("left-out", "warning", clean(sentence)) for sentence in dict.fromkeys(run.left_out)]
+    for finding in left_out:
+        warn(finding.sentence)
+    findings, warnings = (*left_out, *report.findings), (*left_out, *report.warnings)
+    return report_page(dataclasses.replace(report, charts=drawn, findings=findings, warnings=warnings), folder)

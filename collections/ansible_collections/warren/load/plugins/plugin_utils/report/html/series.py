@@ -5,51 +5,38 @@
 """Read the samples and the journal of a run, with times in seconds since it began.
 
 Files may be missing, truncated or damaged. Readable data is used, and the rest is skipped.
+Nothing is kept for each sample or event: the end of the files gives the time axis, whose bins are then filled.
 """
 
 from __future__ import annotations
 
 import contextlib
-import csv
 import functools
-import gzip
+import itertools
 import math
 import re
 import typing as t
-import zlib
-from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from ....module_utils.api.errors import NotLeader, from_message
-from ....module_utils.records import journal
-from ....module_utils.records.events import Begins, Ended, Event
+from ....module_utils.records.events import Event
 from ....module_utils.records.measurement import value_at
 from ....module_utils.records.measurements.processes import ProcessRow
 from ...measure.clocks import Clocks
 from ...phases import PHASES
+from ...results import stored_files
 from ...results.loader import parse_timestamp
 from ...results.model import Results
+from ...results.stored_files import PastLimitError, Table
+from .bins import LONGEST_RUN, TimeAxis
+from .call_series import COLUMNS, CallFile, Calls
+from .journal_series import JournalSeries, StartTimes
+from .process_series import Metrics, SamplerFile, Usage, read_metrics, read_usage
 
 Row = dict[str, t.Any]
-Points = list[tuple[float, float]]
 
 # Errors caused by malformed data.
 MALFORMED_DATA_ERRORS = (ArithmeticError, AttributeError, LookupError, TypeError, ValueError)
-MAX_TIME_BINS = 300  # maximum number of bins on the time axis
-LONGEST_RUN = 90 * 86400.0  # in seconds; timestamps further than this into a run are treated as corrupt
-GAUGES = ("go_goroutines", "cpu_busy_s", "process_resident_memory_bytes", "process_cpu_seconds_total")
-RAFT = "warren_raft_commit_duration_seconds"
-NODES = "warren_nodes_total{"
-
-
-class SampledCalls(t.NamedTuple):
-    """The calls in one sample file. Each is a tuple (planned send time, response time in ms), with NaN if unknown."""
-
-    step: str
-    kind: str  # "reads", "creates", "deletes" or "polls"
-    answered: Points
-    failed: list[tuple[float, float, str]]  # (planned send time, response time in ms, error message)
 
 
 class ChartedProcess(t.NamedTuple):
@@ -68,51 +55,24 @@ class Span(t.NamedTuple):
     end: float | None
 
 
-def finite_float(text: str | float) -> float:
-    """Convert to a finite float. Raises ValueError for invalid text, NaN or infinity."""
-    value = float(text)
-    if not math.isfinite(value):
-        raise ValueError(text)
-    return value
-
-
-def without_round(step: str) -> str:
-    """Return a step's name without its round number."""
-    return re.sub(r"-\d+$", "", step)
-
-
-def _lines(path: Path) -> Iterator[str]:
-    """Yield the complete lines of a plain or gzipped file. Stop silently at a read or decompression error."""
-    opener = gzip.open if path.suffix == ".gz" else open
-    with (
-        contextlib.suppress(OSError, EOFError, zlib.error),
-        opener(path, "rt", encoding="utf-8", errors="replace") as file,
-    ):
-        yield from (line for line in file if line.endswith("\n"))
-
-
-def rows(path: Path, *columns: str) -> Iterator[list[str]]:
-    """Yield the given columns of each complete row of a CSV file. A missing column is an empty string."""
-    with contextlib.suppress(csv.Error):
-        reader = csv.reader(_lines(path))
-        header = next(reader, [])
-        indexes = [header.index(name) if name in header else -1 for name in columns]
-        for row in reader:
-            if len(row) == len(header):
-                row.append("")
-                yield [row[index] for index in indexes]
-
-
 class ChartedRun:
-    """A stored run. Each file is read once, on first use."""
+    """A stored run, whose files are read on first use. ``left_out`` has a sentence for each that is past a limit."""
 
     def __init__(self, document: Results, folder: Path) -> None:
         self.document = document
         self.measurements = document["measurements"]
         self.folder = folder
+        self.left_out: list[str] = []
 
-    def files(self, pattern: str) -> list[tuple[str, Path]]:
-        """Return (name without extension, path) for each sample file that matches the pattern.
+    @contextlib.contextmanager
+    def _within_limits(self) -> Iterator[None]:
+        try:
+            yield
+        except PastLimitError as error:
+            self.left_out.append(f"{error.problem}, so the charts leave it out: {stored_files.REMEDY}.")
+
+    def _tables(self, pattern: str) -> Iterator[tuple[str, Table]]:
+        """Yield (name without extension, table) for each sample file that matches the pattern.
 
         Files are normally gzipped, but a step that was killed leaves an uncompressed .csv.
         """
@@ -121,7 +81,9 @@ class ChartedRun:
             for suffix in (".csv.gz", ".csv")
             for path in (self.folder / "samples").glob(pattern + suffix)
         }
-        return sorted(paths.items())
+        for name, path in sorted(paths.items()):
+            with self._within_limits():
+                yield name, Table(path)
 
     @functools.cached_property
     def _clocks(self) -> Clocks:
@@ -134,146 +96,115 @@ class ChartedRun:
             return float(timeline["zero"])
         if started := parse_timestamp(self.document["run"]["started"]):
             return self._clocks.from_controller(started.timestamp())
-        return self._events[0].t if self._events else 0.0
+        with self._within_limits():
+            return next((event.t for event in self._events()), 0.0)
+        return 0.0
+
+    @property
+    def _journal_path(self) -> Path:
+        return self.folder / "samples" / "journal.jsonl"
+
+    def _events(self) -> Iterator[Event]:
+        with contextlib.suppress(OSError):
+            yield from stored_files.events(self._journal_path, self.left_out.append)
 
     @functools.cached_property
-    def _events(self) -> list[Event]:
-        try:
-            return list(journal.read(self.folder / "samples" / "journal.jsonl"))
-        except OSError:
-            return []
+    def journal(self) -> JournalSeries:
+        sampled = StartTimes()
+        for _name, table in self._step_tables:
+            with self._within_limits():
+                sampled.read(table)
+        with self._within_limits():
+            series = JournalSeries(self.start_unix_time, sampled)
+            series.read(self._journal_path, self._events())
+            return series
+        return JournalSeries(self.start_unix_time, sampled)
 
     @functools.cached_property
-    def events(self) -> list[Event]:
-        """The journal's events. They keep their Unix times."""
-        return [event for event in self._events if abs(event.t - self.start_unix_time) < LONGEST_RUN]
+    def _step_tables(self) -> list[tuple[str, Table]]:
+        return [(name.removesuffix("-samples"), table) for name, table in self._tables("*-samples")]
 
     @functools.cached_property
-    def calls(self) -> list[SampledCalls]:
-        """All timed calls."""
-        per_file = (self._calls(name.removesuffix("-samples"), path) for name, path in self.files("*-samples"))
-        return [calls for calls in per_file if calls.answered or calls.failed]
+    def _call_files(self) -> list[CallFile]:
+        return [
+            CallFile(name, table, value_at(self.measurements, f"{name}.first_sent") or math.nan, self.start_unix_time)
+            for name, table in self._step_tables
+            if "done_s" in table.header
+        ]
 
-    def _calls(self, name: str, path: Path) -> SampledCalls:
-        header = next(_lines(path), "").rstrip().split(",")
-        kinds = {"manager": "polls", "attempts": "creates", "service_id": "deletes"}
-        kind = next((kind for column, kind in kinds.items() if column in header), "reads")
-        calls = SampledCalls(re.sub(r"-(reads|deletes)$", "", name), kind, [], [])
-        if "done_s" not in header:
-            return calls
-        # Sample files from the first release lack the column origin_unix_s, so fall back to the time of the first call.
-        fallback_origin, run_start = value_at(self.measurements, f"{name}.first_sent") or "nan", self.start_unix_time
-        is_redirect = functools.cache(lambda text: isinstance(from_message(text), NotLeader))
-        columns = ("origin_unix_s", "intended_s", "sent_s", "done_s", "error", "status")
-        for origin, intended, sent, done, error, status in rows(path, *columns):
-            try:
-                due = float(intended or sent)
-                time, took = float(origin or fallback_origin) - run_start + due, (float(done) - due) * 1e3
-            except TypeError, ValueError:
-                continue
-            if not 0 <= took < LONGEST_RUN * 1e3 or abs(time) > LONGEST_RUN:
-                continue
-            if not error or status in ("created", "found"):
-                calls.answered.append((time, took))
-            # Outage polls write to followers on purpose, so their "not the leader" errors are not failures.
-            elif kind != "polls" or not is_redirect(error):
-                calls.failed.append((time, took, error))
-        return calls
+    @functools.cached_property
+    def calls(self) -> Calls:
+        return Calls(self.axis, self._call_files)
 
     @property
     def processes(self) -> list[ProcessRow]:
         """Each process's summary in results.json. A killed run may have none."""
         return [*self.measurements.resources.nodes, *self.measurements.resources.others]
 
-    def _sampler_files(self, stem: str) -> Iterator[tuple[str, float, Path]]:
-        """Yield (host, start of the run on that host's clock, path) for each sampler file."""
+    def _sampler_files(self, stem: str) -> list[SamplerFile]:
         shifts = {host_label(host): offset.correction for host, offset in self._clocks.offsets.items()}
         # The environment lacks the hosts that were not inspected.
         shifts |= {
             host_label(row.host): row.clock_correction for row in self.processes if row.clock_correction is not None
         }
-        for name, path in self.files(f"{stem}-*"):
-            host = name.removeprefix(f"{stem}-")
-            yield host, self.start_unix_time + shifts.get(host, 0.0), path
+        tables = ((name.removeprefix(f"{stem}-"), table) for name, table in self._tables(f"{stem}-*"))
+        return [SamplerFile(host, table, self.start_unix_time + shifts.get(host, 0.0)) for host, table in tables]
 
-    @functools.cached_property
-    def usage(self) -> dict[ChartedProcess, dict[str, Points]]:
-        """Each process's time series of ``rss_bytes``, ``private_bytes``, ``cpu_s`` and ``open_files``."""
-        by_process: dict[ChartedProcess, dict[str, Points]] = {}
-        columns = ("rss_bytes", "private_bytes", "cpu_s", "open_files")
-        for host, run_start, path in self._sampler_files("resources"):
-            by_name = defaultdict(list)
-            for row in rows(path, "name", "time", *columns):
-                by_name[row[0]].append(row)
-            by_name.pop("-", None)  # leave out the sampler's own usage
-            for name, samples in by_name.items():
-                _names, times, *values = zip(*samples, strict=True)
-                by_process[ChartedProcess(host, name)] = {
-                    column: _points(zip(times, cells, strict=True), run_start)
-                    for column, cells in zip(columns, values, strict=True)
-                }
+    def _by_process[T](
+        self, files: list[SamplerFile], read: Callable[[SamplerFile], dict[str, T]]
+    ) -> dict[ChartedProcess, T]:
+        by_process: dict[ChartedProcess, T] = {}
+        for file in files:
+            with self._within_limits():
+                by_process |= {ChartedProcess(file.host, name): series for name, series in read(file).items()}
         return by_process
 
     @functools.cached_property
-    def metrics(self) -> dict[ChartedProcess, dict[str, Points]]:
-        """Each process's time series of the metrics that are charted.
-
-        A series has a point only where its value changed. A NaN value marks the end of a series.
-        """
-        by_process: dict[ChartedProcess, dict[str, Points]] = defaultdict(lambda: defaultdict(list))
-        prefixes = (*GAUGES, f"{RAFT}_sum", f"{RAFT}_count", NODES)
-        for host, run_start, path in self._sampler_files("metrics"):
-            for time, name, metric, value in rows(path, "time", "name", "metric", "value"):
-                if metric.startswith(prefixes):
-                    try:
-                        point = (float(time) - run_start, finite_float(value) if value else math.nan)
-                    except ValueError:
-                        continue
-                    if abs(point[0]) < LONGEST_RUN:
-                        by_process[ChartedProcess(host, name)][metric].append(point)
-        return dict(by_process)
+    def _usage_files(self) -> list[SamplerFile]:
+        return self._sampler_files("resources")
 
     @functools.cached_property
-    def end(self) -> float:
-        """The end of the time axis, just after the last sample or event, in seconds since the run began."""
-        times = [event.t - self.start_unix_time for event in self.events]
-        times += [usage["rss_bytes"][-1][0] for usage in self.usage.values() if usage["rss_bytes"]]
-        for calls in self.calls:
-            times += [call[0] for call in calls.answered] + [call[0] for call in calls.failed]
+    def usage(self) -> dict[ChartedProcess, Usage]:
+        return self._by_process(self._usage_files, functools.partial(read_usage, axis=self.axis, hold=self._hold()))
+
+    def _hold(self) -> tuple[float, float]:
+        """Return the period in which the load was held, which is empty if it never was."""
+        if (started := self.measurements.hold.started) is None:
+            return math.inf, -math.inf
+        since, end = started - self.start_unix_time, self.axis.end
+        ends = (span.end or end for span in self.spans if span.start <= since + 1 and span.kind == "step")
+        return since, max(ends, default=end)
+
+    @functools.cached_property
+    def metrics(self) -> dict[ChartedProcess, Metrics]:
+        """Each process's metrics. Its gauges hold for as long as the sampler saw it."""
+        by_process = self._by_process(self._sampler_files("metrics"), lambda file: read_metrics(file, self.axis))
+        for process, metrics in by_process.items():
+            last_seen = self.usage[process].resident.last_time if process in self.usage else None
+            for gauge in (metrics.goroutines, metrics.resident):
+                gauge.add(metrics.last_time if last_seen is None else last_seen, math.nan)
+        return by_process
+
+    @functools.cached_property
+    def axis(self) -> TimeAxis:
+        """The time axis, which ends just after the last sample or event."""
+        times = itertools.chain(
+            self.journal.last_times.values(),
+            (time for file in self._usage_files for time in file.last_times()),
+            (call[0] for file in self._call_files for call in file.calls(file.table.last_rows(*COLUMNS))),
+        )
         duration = self.document["run"].get("duration")
         # Ignore times far beyond the run's duration, so that damaged data cannot stretch the axis.
-        latest = 2 * duration + 600 if duration and duration > 0 else LONGEST_RUN
-        return float(math.floor(max([0.0, *(time for time in times if time < latest)])) + 1)
-
-    @functools.cached_property
-    def bin_width(self) -> int:
-        """The width of one bin of the time axis, in seconds."""
-        min_width = self.end / MAX_TIME_BINS
-        return next((size for size in (1, 2, 5, 10, 15, 30) if size >= min_width), 60 * math.ceil(min_width / 60))
-
-    @functools.cached_property
-    def bin_centers(self) -> list[float]:
-        """The middle of each time bin."""
-        return [(index + 0.5) * self.bin_width for index in range(math.ceil(self.end / self.bin_width))]
-
-    def binned(self, points: Iterable[tuple[float, float]]) -> list[list[float]]:
-        """Return the values in each time bin. Points outside the time axis are dropped."""
-        bins: list[list[float]] = [[] for _center in self.bin_centers]
-        end, width = self.end, self.bin_width
-        for time, value in points:
-            if 0 <= time < end:
-                bins[int(time // width)].append(value)
-        return bins
+        latest = min(2 * duration + 600, LONGEST_RUN) if duration and duration > 0 else LONGEST_RUN
+        return TimeAxis(float(math.floor(max((time for time in times if 0 <= time < latest), default=0.0)) + 1))
 
     @functools.cached_property
     def spans(self) -> list[Span]:
         """The run's steps, faults and outages, sorted by start time. Background steps have the kind "beside"."""
         spans: list[Span] = []
         index_by_step: dict[str, int] = {}
-        phases_with_begin_event = {event.phase for event in self.events if isinstance(event, Begins)}
-        for event in self.events:
-            phase, begins, now = event.phase, isinstance(event, Begins), event.t - self.start_unix_time
-            name = str(event.get("step") or phase)
+        phases_with_begin_event = {mark.phase for mark in self.journal.marks if mark.begins}
+        for now, phase, name, begins, ends in self.journal.marks:
             if phase in PHASES and PHASES[phase].injects_fault:
                 continue
             # Journals from the first release do not mark a step's start and end, so use a step's first and last event.
@@ -281,7 +212,7 @@ class ChartedRun:
                 index_by_step[name] = len(spans)
                 in_background = phase in PHASES and PHASES[phase].beside == "must"
                 spans.append(Span("beside" if in_background else "step", name, now, None))
-            if name in index_by_step and (isinstance(event, Ended) or phase not in phases_with_begin_event):
+            if name in index_by_step and (ends or phase not in phases_with_begin_event):
                 spans[index_by_step[name]] = spans[index_by_step[name]]._replace(end=now)
         spans += self._incidents()
         return sorted(spans, key=lambda span: span.start)
@@ -304,16 +235,3 @@ class ChartedRun:
 def host_label(host: str) -> str:
     """Return a host's name as it appears in the names of the sampler's files."""
     return re.sub(r"[^A-Za-z0-9._-]+", "_", host)
-
-
-def _points(cells: Iterable[tuple[str, str]], run_start: float) -> Points:
-    """Convert (Unix time, value) cells to points in seconds since ``run_start``. Implausible cells are skipped."""
-    points = []
-    for unix_time, cell in cells:
-        try:
-            time, value = float(unix_time) - run_start, float(cell)
-        except ValueError:
-            continue
-        if abs(time) < LONGEST_RUN and 0 <= value < 1e18:
-            points.append((time, value))
-    return points

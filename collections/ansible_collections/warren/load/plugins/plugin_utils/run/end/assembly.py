@@ -13,7 +13,6 @@ from pathlib import Path
 from ....module_utils.judge.model import Judgement
 from ....module_utils.records import shapes
 from ....module_utils.records.audit import RunAudit
-from ....module_utils.records.journal import read as read_journal
 from ....module_utils.records.measurements.checks import LostWorkers
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.sampling import SamplerResult
@@ -22,11 +21,13 @@ from ...ansible_glue.shell import split_error
 from ...explain.families import histories
 from ...explain.families.findings import find
 from ...explain.findings.evidence import FROM_ERROR, Finding
+from ...measure.calls import condensing
 from ...measure.calls.replay import Replay
 from ...measure.clocks import Clocks
 from ...measure.containers.anatomy import anatomy
 from ...report.command import offered
 from ...report.problems import problems, verdict_reason
+from ...results import stored_files
 from ...results.history_entries import ExampleHistory
 from ...results.loader import SCHEMA, parse_timestamp
 from ...results.model import (
@@ -194,7 +195,10 @@ def _histories(
 ) -> dict[str, ExampleHistory]:
     """Return the histories of the misses, and add what only the journal has to ``measurements``."""
     misses = [row for row in judgements if row.get("failing") and row["verdict"] in ("fail", "invalid")]
-    events = list(read_journal(journal)) if misses and journal else []
+    if not misses or not journal:
+        return {}
+    # Masking has removed and reported what is past a limit.
+    events = condensing.for_examples(stored_files.events(journal, lambda _sentence: None), measurements)
     if not events:
         return {}
     replay = Replay(events)

@@ -10,6 +10,7 @@ Finished steps are recovered from the journal on the generator, and the interrup
 
 from __future__ import annotations
 
+import itertools
 import os
 import typing as t
 from pathlib import Path
@@ -18,7 +19,7 @@ from ....module_utils.node.state import state_folder
 from ....module_utils.node.system import process_table
 from ....module_utils.records import shapes
 from ....module_utils.records.events import Begins, Ended, Event
-from ....module_utils.records.journal import FAULT_OVER, read
+from ....module_utils.records.journal import FAULT_OVER
 from ....module_utils.records.measurement import value_at
 from ....module_utils.records.step import StepRecord
 from ....module_utils.text import untrusted
@@ -27,6 +28,7 @@ from ...phases import phase_of
 from ...phases.folding import InterruptedStep
 from ...phases.step import StepOutline
 from ...plan.scenario_files import ScenarioError
+from ...results import stored_files
 from ...results.model import PlanData, RunDescription
 from ...results.plain_data import encode
 from ...results.results_error import ResultsError, damaged
@@ -38,6 +40,7 @@ from .verdict import Case, Setup, judge
 
 BEGUN = "begun.json"
 JOURNAL = "samples/journal.jsonl"
+MAX_STEPS = 100_000  # in a journal
 STATUS_FILE = "status.json"  # the file with the load engine's last progress report before it was killed
 
 Document = dict[str, object]
@@ -113,10 +116,22 @@ def read_begun(folder: Path) -> BegunFile:
     """Read a run's begun.json. Raises ResultsError."""
     path = folder / BEGUN
     try:
-        content = untrusted.clean(untrusted.load_json(untrusted.read_file(path), str(path)))
-        return shapes.load(BegunFile, migrate(shapes.load(Document, content), read(folder / JOURNAL)))
+        content = untrusted.clean(stored_files.read_json(path))
+        return shapes.load(BegunFile, migrate(shapes.load(Document, content), _events(folder)))
+    except untrusted.TooLarge as error:
+        raise ResultsError(str(error)) from error
     except (OSError, ValueError, ScenarioError) as error:
         raise damaged(path, error, "no further data on this run is available") from error
+
+
+def _events(folder: Path) -> t.Iterator[Event]:
+    """Yield the events of a run's journal. Raises ResultsError. Masking reports the lines that are left out."""
+    try:
+        yield from stored_files.events(folder / JOURNAL, lambda _sentence: None)
+    except untrusted.TooLarge as error:
+        raise ResultsError(str(error)) from error
+    except OSError as error:
+        raise ResultsError(f"{folder / JOURNAL} cannot be read ({error.strerror})", "name another run") from error
 
 
 def _is_running(folder: Path) -> bool:
@@ -133,26 +148,26 @@ def options(folder: Path) -> ReportOptions:
     """
     begun_file = read_begun(folder)
     run, steps = begun_file["run"], begun_file["steps"]
-    events = list(read(folder / JOURNAL))
-    records, start_indexes = _replay(events)
+    records, starts, last_event_at = _replay(folder)
     fault_over = _read_and_delete(folder / "samples" / FAULT_OVER)
     ended_keys = {key for key, result in records.items() if not result.stopped}
     if fault_over:  # the marker is that of a fault beside the first create, which precedes all other faults
         ended_keys.update([step["key"] for step in steps if phase_of(step).injects_fault][:1])
-    step = _interrupted_step(steps, start_indexes, ended_keys)
-    for unfinished in (step for step in steps if step["key"] in start_indexes and step["key"] not in records):
+    step = _interrupted_step(steps, starts, ended_keys)
+    for unfinished in (step for step in steps if step["key"] in starts and step["key"] not in records):
         phase, key = phase_of(unfinished), unfinished["key"]
         if phase.merged:  # an interrupted step's partial counts cannot be merged with those of earlier steps
             unfinished["merged"] = not any(
                 other["phase"] == unfinished["phase"] and other["key"] in records for other in steps
             )
-        if salvaged := phase.salvage(InterruptedStep(key, events[start_indexes[key] :], folder / "samples")):
+        index, begins = starts[key]
+        later_events = itertools.islice(_events(folder), index + 1, None)
+        if salvaged := phase.salvage(InterruptedStep(key, begins, later_events, folder / "samples")):
             records[key] = StepRecord(measurements=salvaged)
     status = _read_and_delete(folder / "samples" / STATUS_FILE)
-    activity_times = [value_at(status, "updated"), *(event.t for event in events)]
-    last_activity_at = max(filter(None, activity_times), default=None)
+    last_activity_at = max(filter(None, (value_at(status, "updated"), last_event_at)), default=None)
     kill_message = f"the run was killed in phase {step['id']}"
-    if status.get("phase") == step["phase"] and step["key"] in start_indexes:
+    if status.get("phase") == step["phase"] and step["key"] in starts:
         kill_message += f"; last progress: {status.get('text')}"
     marks = begun_file.get("marks") or []
     folded, verdict = judge(
@@ -176,20 +191,24 @@ def options(folder: Path) -> ReportOptions:
     }
 
 
-def _replay(events: t.Sequence[Event]) -> tuple[dict[str, StepRecord], dict[str, int]]:
-    """Replay the journal, and return ``(records, start_indexes)``.
+def _replay(folder: Path) -> tuple[dict[str, StepRecord], dict[str, tuple[int, Begins]], float]:
+    """Replay the journal, and return ``(records, starts, the time of the last event)``.
 
-    By step key, ``records`` has the latest result, and ``start_indexes`` the index in ``events`` of the latest start.
+    By step key, ``records`` has the latest result, and ``starts`` the latest start with its index among the events.
     """
     records: dict[str, StepRecord] = {}
-    start_indexes: dict[str, int] = {}
-    for index, event in enumerate(events):
+    starts: dict[str, tuple[int, Begins]] = {}
+    last_at = 0.0
+    for index, event in enumerate(_events(folder)):
+        last_at = max(last_at, event.t)
         if isinstance(event, Begins):
-            start_indexes[event.step] = index
+            starts[event.step] = index, event
             records.pop(event.step, None)  # a resumed run repeats the step in which it was killed
         elif isinstance(event, Ended) and event.result is not None:
             records[event.step] = shapes.load(StepRecord, event.result)
-    return records, start_indexes
+        if max(len(starts), len(records)) > MAX_STEPS:
+            raise ResultsError(f"{folder / JOURNAL} has more than {MAX_STEPS} steps", stored_files.REMEDY)
+    return records, starts, last_at
 
 
 def _interrupted_step(
@@ -215,7 +234,7 @@ def _placeholder_step(name: str) -> StepOutline:
 def _read_and_delete(path: Path) -> Document:
     """Read a JSON object from a file and delete the file. Return {} if it is missing or damaged."""
     try:
-        content = untrusted.clean(untrusted.load_json(untrusted.read_file(path)))
+        content = untrusted.clean(stored_files.read_json(path))
         path.unlink()
     except OSError, ValueError:
         return {}

@@ -42,7 +42,7 @@ def check_files(run: Run, step: Step, cut: TargetedFault) -> Result:
     row = cut["rows"][0]
     since = math.inf if row["evidence"].get("miss") else row["began"] - write_check.WINDOW
     try:
-        events = list(journal.read(Path(run.work_dir, "journal.jsonl"), damage.callback_for("journal.jsonl")))
+        events = journal.read(Path(run.work_dir, "journal.jsonl"), damage.callback_for("journal.jsonl"))
         outcome = file_check.check(_node_dir(run, cut["target"]) / DISK, events, probe_key, since)
     except OSError as error:
         raise StageError(f"The writes cannot be checked: {error.filename}: {error.strerror}.") from error

@@ -9,10 +9,8 @@ import contextlib
 import dataclasses
 import functools
 import math
-import tempfile
 import typing as t
 from collections.abc import Callable, Iterator, Sequence
-from pathlib import Path
 
 from ansible.errors import AnsibleError
 
@@ -22,7 +20,6 @@ from ....module_utils.judge.rows import ObjectiveError
 from ....module_utils.node.processes import identity
 from ....module_utils.node.state.state_folder import StateFolderError
 from ....module_utils.records import journal
-from ....module_utils.records.events import Event, NodesChanged
 from ....module_utils.records.figures import Figure
 from ....module_utils.records.measurements.checks import LostWorkers, RunInvariants
 from ....module_utils.records.measurements.faults import HostFault
@@ -36,10 +33,12 @@ from ...display.bugs import BUGS, bug_message
 from ...phases import phase_of
 from ...phases.await_containers import Await
 from ...phases.step import Step
+from ...results.stored_files import PastLimitError
 from ..end.collected_measurements import CollectedMeasurements
 from ..run import Run
 from ..stage_host import StageHost
 from . import faults
+from .journal_so_far import JournalSoFar, catch_up
 
 
 class CertainMiss(t.NamedTuple):
@@ -75,23 +74,20 @@ class _Progress:
         return Measurements(invariants=RunInvariants(writes_lost=Figure(value=lost)))
 
     def lost_workers(self) -> Measurements:
-        changes = (event.to for event in self._events if isinstance(event, NodesChanged))
-        status = {node: status for change in changes for node, status in change.items()}
         required = [] if self._run.fault else CollectedMeasurements(self._run).required_workers()
-        down = sum(status.get(name) == "down" for name in required)
+        down = sum(self._journal.nodes.get(name) == "down" for name in required)
         return Measurements(workers=LostWorkers(lost=max(0, down - self._run.settings["workers_to_spare"])))
 
     def extra_containers(self) -> Measurements:
-        extra = invariants.check(self._events, {}, math.inf).containers_extra
+        extra = invariants.check(self._journal.events, {}, math.inf).containers_extra
         return Measurements(invariants=RunInvariants(containers_changed=Figure(value=extra)))
 
     @functools.cached_property
-    def _events(self) -> list[Event]:
+    def _journal(self) -> JournalSoFar:
         """The journal so far. If it cannot be fetched, the next step reports what is wrong with the generator."""
-        with contextlib.suppress(AnsibleError, OSError), tempfile.TemporaryDirectory() as folder:
-            self._host.files().get(f"{self._run.work_dir}/journal.jsonl", Path(folder, "journal"))
-            return list(journal.read(Path(folder, "journal")))
-        return []
+        with contextlib.suppress(AnsibleError, OSError, PastLimitError):
+            return catch_up(self._run, self._host)
+        return JournalSoFar({}, [])
 
 
 def _ended_nodes(run: Run) -> list[str]:

@@ -53,7 +53,8 @@ class GeneratorHost(t.Protocol):
 
     def put(self, source: Path, path: str) -> None: ...
 
-    def get(self, path: str, dest: Path) -> None: ...
+    def get(self, path: str, dest: Path, offset: int = 0) -> None:
+        """Copy a file from the host, without its first ``offset`` bytes."""
 
     def is_disk_full(self, path: str) -> bool:
         """Whether the disk of a folder has no blocks or no inodes left. False if the host does not tell."""

@@ -232,10 +232,10 @@ def test_a_run_whose_results_are_not_all_there_did_not_pass(shown, tmp_path, mon
 
 
 def test_what_cannot_be_rendered_does_not_cost_the_results(shown, tmp_path, monkeypatch):
-    def broken(document, folder):
+    def broken(document):
         return document["missing"]
 
-    monkeypatch.setattr(reports, "screen_lines", broken)
+    monkeypatch.setattr(reports, "content", broken)
     monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
     result = run(report, args(tmp_path))
     assert result["failed"]
@@ -251,7 +251,7 @@ def test_verbose_prints_the_text_report(shown, tmp_path, monkeypatch):
 
 
 def test_a_page_that_cannot_be_drawn_costs_nothing_else(shown, tmp_path, monkeypatch):
-    def broken(document, folder):
+    def broken(*_arguments):
         raise RuntimeError("<b>")
 
     warnings = []

@@ -25,6 +25,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.display.blocks import 
 from ansible_collections.warren.load.plugins.plugin_utils.phases import capacity
 from ansible_collections.warren.load.plugins.plugin_utils.plan.scenario_files import ScenarioError
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts import charts
+from ansible_collections.warren.load.plugins.plugin_utils.report.html.series import ChartedRun
 from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
 from ansible_collections.warren.load.tests.support import stored_runs
 from ansible_collections.warren.load.tests.support.clocks import converted_rows
@@ -289,7 +290,9 @@ def test_the_report_names_what_grows_faster_and_extrapolates():
 
 
 def test_four_charts_against_size(tmp_path):
-    found = charts({"measurements": tree({"capacity": grown(predict=1000)}), "run": {"marks": []}}, tmp_path)
+    found = charts(
+        ChartedRun({"measurements": tree({"capacity": grown(predict=1000)}), "run": {"marks": []}}, tmp_path)
+    )
     titles = [chart.title.removesuffix(" against size") for chart in found]
     assert titles == ["Latency", "Scheduler time", "Manager memory", "Manager CPU"]
     assert [trace["name"] for trace in found[2].figure["data"]] == ["peak", "fit", "95 % interval", "extrapolated"]

@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.banner import r
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import GLOBAL_EXAMPLE
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts import charts
+from ansible_collections.warren.load.plugins.plugin_utils.report.html.series import ChartedRun
 from ansible_collections.warren.load.plugins.plugin_utils.report.terminal_summary import summary
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.assembly import assemble
 from ansible_collections.warren.load.tests.support import documented
@@ -179,7 +180,7 @@ def test_a_hundred_different_hosts_take_a_few_lines(spread):
 def test_the_charts_have_a_bar_for_each_node_and_mark_the_slow_ones(spread, tmp_path):
     spread["measurements"]["await"]["start_by_node"]["worker-42"] = 31.0
     spread["measurements"]["await"]["nodes_ready"] = 101
-    found = {chart.id: chart.figure for chart in charts(assemble(spread), tmp_path)}
+    found = {chart.id: chart.figure for chart in charts(ChartedRun(assemble(spread), tmp_path))}
     (placed,), (started,) = found["placement"]["data"], found["start-by-node"]["data"]
     assert placed["y"] == [3] * 100 + [0]
     assert (started["customdata"][0], started["y"][0], len(started["y"])) == ("worker-42", 31.0, 100)

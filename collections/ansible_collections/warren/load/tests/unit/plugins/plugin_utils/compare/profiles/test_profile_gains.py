@@ -352,11 +352,10 @@ def test_calls_are_those_answered_and_the_warm_up(tmp_path):
         (tmp_path / f"samples/{name}-samples.csv.gz").write_bytes(gzip.compress(table.encode()))
     latency = {"started": 100, "mix": {"GetService": 1}, "warm_up": {"seconds": 2, "calls": 2}}
     measurements = document_with({"measurements": {"latency": latency, "await": None}})["measurements"]
-    assert answered_calls(tmp_path, measurements) == {
-        "GetService": [101, 99, 98],
-        "CreateService": [51],
-        "DeleteService": [203],
-    }
+    assert list(answered_calls(tmp_path, measurements)) == [
+        *(("DeleteService", 203), ("CreateService", 51)),
+        *(("GetService", time) for time in (101, 99, 98)),
+    ]
 
 
 @pytest.mark.parametrize(

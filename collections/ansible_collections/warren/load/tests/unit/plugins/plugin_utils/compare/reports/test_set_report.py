@@ -35,6 +35,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.measure.measures impor
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render, report_lines
 from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
 from ansible_collections.warren.load.plugins.plugin_utils.results.results_error import ResultsError
+from ansible_collections.warren.load.plugins.plugin_utils.results.run_folders import RunFinder
 from ansible_collections.warren.load.tests.support.documents import document_with
 from ansible_collections.warren.load.tests.support.stored_runs import HOSTILE, UNPACKED, objective, run, store
 
@@ -260,11 +261,11 @@ def test_naming_sets(tmp_path):
     ids = [document["run"]["id"] for document in documents]
 
     def named(wanted):
-        return [path.parent.name for path in find_set(str(tmp_path), wanted)]
+        return [path.parent.name for path in find_set(RunFinder(str(tmp_path)), wanted)]
 
     assert named(f"{ids[1]}, previous,{ids[1]},") == [ids[1], ids[0]]
     assert named(str(tmp_path / "repeat-1,a")) == ids[2:]
-    found = read_set(find_set(str(tmp_path), str(tmp_path / "repeat-1,a")))
+    found = read_set(find_set(RunFinder(str(tmp_path)), str(tmp_path / "repeat-1,a")))
     assert (len(found.documents), len(found.errors)) == (1, 1)
     with pytest.raises(ResultsError, match="no results of the run 'other'"):
         named(f"{ids[0]},other")
@@ -503,7 +504,7 @@ def test_runs_are_known_by_their_id(tmp_path):
     copy = shutil.copytree(third, tmp_path / "latest")
 
     def named(wanted):
-        return [path.parent for path in find_set(str(tmp_path), wanted)]
+        return [path.parent for path in find_set(RunFinder(str(tmp_path)), wanted)]
 
     assert named(str(tmp_path)) == [kept, second, third]
     assert named(f"{first.name},previous,{third.name},{copy}") == [kept, second, third]

@@ -47,7 +47,7 @@ class Stored:
         (self.folder / "samples/journal.jsonl").write_text("".join(lines))
 
     def charts(self):
-        return {chart.id: chart for chart in charts(document_with(self.document), self.folder)}
+        return {chart.id: chart for chart in charts(ChartedRun(document_with(self.document), self.folder))}
 
 
 @pytest.fixture
@@ -251,17 +251,19 @@ def test_stored_runs_are_charted_and_damage_costs_only_some_charts(release, tmp_
         content = path.read_bytes()
         for damaged in (b"", content[: len(content) // 2], content[:40] + bytes(range(256)) + content[40:]):
             path.write_bytes(damaged)
-            assert {chart.id for chart in charts(document, folder)} >= {"distribution", "placement"}
+            assert {chart.id for chart in charts(ChartedRun(document, folder))} >= {"distribution", "placement"}
         path.write_bytes(content)
-    assert charts(document_with({}), tmp_path / "missing") == []
+    assert charts(ChartedRun(document_with({}), tmp_path / "missing")) == []
 
 
 def test_rows_that_are_no_finite_numbers_are_skipped(run):
     run.csv("latency-samples", CALLS, f"{ZERO},0,0,0.25,,List", f"{ZERO},1,1,soon,,List")
     run.csv("metrics-node", METRICS, *(f"{ZERO + 1},m1,go_goroutines,{value}" for value in ("inf", "many", 7)))
     stored = ChartedRun(document_with(run.document), run.folder)
-    assert [calls.answered for calls in stored.calls] == [[(0, 250)]]
-    assert list(stored.metrics.values()) == [{"go_goroutines": [(1, 7)]}]
+    assert stored.calls.of("reads").total() == {250: 1}
+    assert [metrics.last_time for metrics in stored.metrics.values()] == [1]
+    run.journal((3, "phase-ended", {}))
+    assert plotted(run.charts()["goroutines"], "m1") == {1.5: 7}
 
 
 def test_a_fault_step_is_no_span_of_its_own(run):
@@ -294,3 +296,11 @@ def test_a_search_has_no_chart_of_what_no_size_measured(run, monkeypatch):
     run.document["measurements"]["capacity"] = {"dimension": "services", "sizes": [size]}
     monkeypatch.setattr(charts_capacity, "fit_growth_curves", lambda _sizes: {})
     assert not list(charts_capacity.against_size(ChartedRun(document_with(run.document), run.folder)))
+
+
+@pytest.mark.parametrize("cores", [{"cores": 8}, {"cores": 1.5, "_machine_cores": 8}])
+def test_the_busy_time_of_a_machine_is_a_share_of_all_its_cores(run, cores):
+    run.document["environment"] = {"hosts": [{"name": "a", **cores}]}
+    run.journal((3, "phase-ended", {}))
+    run.csv("metrics-a", METRICS, f"{ZERO + 1},-,cpu_busy_s,10", f"{ZERO + 2},-,cpu_busy_s,12")
+    assert plotted(run.charts()["host-cpu"], "a") == {1.5: 25}
