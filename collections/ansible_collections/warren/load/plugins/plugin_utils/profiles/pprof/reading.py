@@ -51,6 +51,8 @@ Function = 1 id:uint64; 2 name:uint64; 3 system_name:uint64; 4 filename:uint64; 
 """
 TIME_TAG = 9 << 3  # of time_nanos, which each profile has once
 MAX_ENTRY_BYTES = 2 * untrusted.MAX_PROFILE_FIELDS  # of one sample or location; a field takes at least 2 bytes
+MAX_STACK_DEPTH = 4096  # of the calls in a sample, and of those inlined in a location; Go records at most 1024
+MAX_CALLS = 16_000_000  # in all samples
 
 
 class _Truncated(ValueError):
@@ -189,6 +191,7 @@ def _locations(profile: t.Any, texts: list[str]) -> dict[int, Location]:
     locations: dict[int, Location] = {}
     for data in profile.location:
         raw = _decode("Location", data)
+        _check_depth(len(raw.line))
         begin, key, file = mappings.get(raw.mapping_id, NO_MAPPING)
         frames = []
         for number, line in [(line.function_id, line.line) for line in raw.line] or ((0, 0),):
@@ -201,6 +204,11 @@ def _locations(profile: t.Any, texts: list[str]) -> dict[int, Location]:
     if distinct_ids < len(profile.function) + len(profile.mapping) + len(profile.location):
         raise ValueError("two entries with the same id")
     return locations
+
+
+def _check_depth(calls: int) -> None:
+    if calls > MAX_STACK_DEPTH:
+        raise untrusted.TooLarge(f"a stack of more than {MAX_STACK_DEPTH} calls")
 
 
 def _display_name(name: str, system_name: str) -> str:
@@ -239,15 +247,20 @@ def _samples(
 ) -> t.Iterator[Sample]:
     location_of = locations.__getitem__
     label_sets: dict[tuple[bytes, ...], tuple[Label, ...]] = {}
+    calls = 0
     for data in encoded:
         raw = _decode("Sample", data)
+        stack = raw.location_id[:]
+        _check_depth(len(stack))
+        if (calls := calls + len(stack)) > MAX_CALLS:
+            raise untrusted.TooLarge(f"more than {MAX_CALLS} calls in its stacks")
         values, encoded_labels = tuple(raw.value[:]), tuple(raw.label[:])  # a slice is faster than iterating
         if len(values) != types:
             raise ValueError(f"{len(values)} values in a sample, {types} types")
         labels = label_sets.get(encoded_labels)
         if labels is None:
             labels = label_sets[encoded_labels] = _labels(encoded_labels, texts)
-        yield _tuple(Sample, (tuple(map(location_of, raw.location_id[:])), values, labels))
+        yield _tuple(Sample, (tuple(map(location_of, stack)), values, labels))
 
 
 def _labels(encoded: t.Iterable[bytes], texts: list[str]) -> tuple[Label, ...]:

@@ -3,6 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
+import gzip
 import json
 import os
 from unittest.mock import Mock
@@ -10,7 +11,8 @@ from unittest.mock import Mock
 import pytest
 
 from ansible_collections.warren.load.plugins.action import compare, render
-from ansible_collections.warren.load.plugins.plugin_utils.report import reports
+from ansible_collections.warren.load.plugins.plugin_utils.report import reports, screen
+from ansible_collections.warren.load.plugins.plugin_utils.results import run_folders, stored_files
 from ansible_collections.warren.load.plugins.plugin_utils.results.plain_data import encode
 from ansible_collections.warren.load.plugins.plugin_utils.results.run_folders import point_latest
 from ansible_collections.warren.load.plugins.plugin_utils.run.end import unfinished
@@ -167,3 +169,46 @@ def test_a_killed_run_whose_journal_only_root_can_read_is_reported_with_advice(
     assert action.run(task_vars={})["verdict"] == "error"
     advice = ["The run's journal belongs to root, so use sudo for a full report"] if advises_sudo else []
     assert [warning.partition(":")[0] for warning in warnings] == advice
+
+
+@pytest.mark.parametrize("killed", [False, True])
+@pytest.mark.parametrize(
+    ("name", "piece", "limit"),
+    [
+        ("latency-samples.csv.gz", b"1", "a line of more than 1 MB"),
+        ("latency-samples.csv", b'"' + b"a\n" * 2**20, "a line of more than 1 MB"),
+        ("resources-a.csv.gz", b"\n", "more than 2000000 lines"),
+        ("metrics-a.csv.gz", b"1" * 99_999 + b"\n", "more than 2 MB"),
+        ("journal.jsonl", b"1", "more than 1 MB"),
+        ("journal.jsonl", b"[" * 99 + b"\n", "deeper than 60 levels"),
+    ],
+    ids=["line", "cell", "lines", "size", "event", "nesting"],
+)
+def test_a_file_past_a_limit_gets_one_sentence(shown, home, monkeypatch, name, piece, limit, killed):
+    monkeypatch.setattr(stored_files, "MAX_BYTES", 2**21 + 2**19)
+    monkeypatch.setattr(stored_files, "MAX_LINES", 2_000_000)
+    monkeypatch.setattr(stored_files, "MAX_EVENT_BYTES", 2**20)
+    folder = home / "20261124-120102-77c0"
+    if killed:
+        (folder / unfinished.BEGUN).write_text(json.dumps({"run": {**RUN, "id": folder.name}, "work_dir": ""}))
+    content = piece if b"[" in piece else piece * (3 * 2**20 // len(piece))
+    (folder / "samples").mkdir()
+    (folder / "samples" / name).write_bytes(gzip.compress(content, 1) if name.endswith(".gz") else content[: 2**21])
+    result = make_action(render, {"results_dir": str(home), "run": folder.name}).run(task_vars={})
+    ((warning,),) = (call.args for call in screen.Display().warning.call_args_list)
+    assert f"{folder}/samples/{name}" in warning
+    assert limit in warning
+    assert "report.html" in result["files"]
+    assert limit in (folder / "report.html").read_text()
+
+
+@pytest.mark.parametrize("by_id", [False, True])
+def test_renamed_runs_are_not_read_again_for_each_run_that_is_named(shown, tmp_path, monkeypatch, by_id):
+    ids = {f"night-{day}": f"202611{day}-120102-4f1a" for day in range(10, 30)}
+    for name, run_id in ids.items():
+        (tmp_path / name).mkdir()
+        (tmp_path / name / "results.json").write_bytes(encode(assemble({**OPTIONS, "run": {**RUN, "id": run_id}})))
+    monkeypatch.setattr(run_folders, "read_json", read := Mock(wraps=run_folders.read_json))
+    names = list(ids.values() if by_id else ids)
+    assert "verdict" in run(compare, tmp_path, check=True, base=",".join(names[:3]), new=",".join(names[-3:]))
+    assert read.call_count <= by_id * len(ids) + 2 * 6 + 1

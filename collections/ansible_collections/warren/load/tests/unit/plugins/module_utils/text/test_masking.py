@@ -10,13 +10,14 @@ import json
 import resource
 import time
 import timeit
+from types import SimpleNamespace
 from urllib.parse import quote, quote_plus
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.warren.load.plugins.module_utils.text import untrusted
+from ansible_collections.warren.load.plugins.module_utils.text import masking, untrusted
 from ansible_collections.warren.load.plugins.module_utils.text.masking import Secrets, is_secret, masked
 from ansible_collections.warren.load.plugins.module_utils.text.secret_values import REMOVED, is_distinctive
 from ansible_collections.warren.load.tests.support.secret_forms import DIGEST, FORMS, SECRET
@@ -206,3 +207,21 @@ def test_a_quoted_part_or_an_escaped_form_is_found(value, text, expected):
 )
 def test_common_values_and_chance_beginnings_tear_nothing(value, text):
     assert Secrets([value]).out_of(text) == text
+
+
+@pytest.mark.parametrize("line", ["2027-01-05T09:12:07Z ready", "key not found", "bad private key", "token=abc"])
+def test_a_keyword_sends_only_its_own_line_through_the_patterns(monkeypatch, line):
+    searched, compiled = [], masking._compiled
+
+    def recording(pattern):
+        def sub(replacement, text):
+            searched.append(len(text) if pattern != masking._HEXADECIMAL else 0)
+            return compiled(pattern).sub(replacement, text)
+
+        return SimpleNamespace(sub=sub, match=compiled(pattern).match)
+
+    monkeypatch.setattr(masking, "_compiled", recording)
+    monkeypatch.setattr(masking, "_line_patterns", masking._line_patterns.__wrapped__)
+    log = "09:12:03 Rollback failed: tx closed\n" * 100
+    assert masked(f"{log}{line}\n{log}") == f"{log}{line.replace('abc', REMOVED)}\n{log}"
+    assert max(searched) <= len(line + REMOVED)

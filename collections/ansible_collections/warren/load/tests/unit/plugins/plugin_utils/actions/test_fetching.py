@@ -81,3 +81,10 @@ def test_a_message_in_the_middle_of_a_file_is_an_error(tmp_path):
     with pytest.raises(AnsibleError, match="there arrived damaged"):
         fetch(interrupted, str(tmp_path / "there"), tmp_path / "here")
     assert not (tmp_path / "here").exists()
+
+
+def test_a_file_is_fetched_from_an_offset_and_keeps_the_mode_of_its_copy(tmp_path):
+    (tmp_path / "there").write_bytes(b"old new")
+    (tmp_path / "here").touch(0o600)
+    fetch(action(), str(tmp_path / "there"), tmp_path / "here", offset=4)
+    assert ((tmp_path / "here").read_bytes(), (tmp_path / "here").stat().st_mode & 0o777) == (b"new", 0o600)

@@ -373,7 +373,7 @@ def test_a_copy_of_a_latest_link_does_not_hide_newer_results(tmp_path):
 
 def test_a_document_that_is_nested_too_deeply_is_refused(tmp_path):
     (tmp_path / "results.json").write_text("".ljust(1_000_000, "["))
-    with pytest.raises(run_folders.ResultsError, match="results.json is nested deeper than 60 levels"):
+    with pytest.raises(run_folders.ResultsError, match=r"results\.json is nested deeper than 60 levels"):
         loader.load(tmp_path / "results.json")
 
 
