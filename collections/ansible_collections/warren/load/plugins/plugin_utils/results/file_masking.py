@@ -123,7 +123,7 @@ def _is_suspect(literal: str, secrets: Secrets) -> bool:
         value = json.loads(literal) if "\\" in literal else literal[1:-1]
     except ValueError:
         return True
-    return value == "command" or secrets.out_of(value) != value or is_secret(value)
+    return value == "kinds" or secrets.out_of(value) != value or is_secret(value)
 
 
 def _mask_document(text: str, secrets: Secrets) -> str:

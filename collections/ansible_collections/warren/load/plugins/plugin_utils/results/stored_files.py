@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import csv
 import errno
 import gzip
@@ -29,11 +28,13 @@ MAX_LINES = 60_000_000
 MAX_ROW_BYTES = MEGABYTE
 MAX_EVENT_BYTES = untrusted.MAX_REPLY_BYTES  # an event may list all containers of a reply
 BLOCK_BYTES = MEGABYTE  # at most as much as a line may have
-TAIL_BYTES = 1 << 16
+TAIL_BYTES = 1 << 14
 READ_ERRORS = (OSError, EOFError, zlib.error)
 REMEDY = "check where it came from"
 
-_QUOTED_CELL = re.compile(rb'"(?<![^,\n]")[^"]*+(?:""[^"]*+)*+(?:"(?![^,\n])|(?P<open>\Z))')
+_IN_QUOTES = rb'[^"]*+(?:""[^"]*+)*+'
+# A quotation mark is plain text unless it begins a cell, and its partner ends that cell or has not come yet.
+_WHOLE_ROWS = re.compile(rb'(?:(?:[^"\n]++|(?<=[^,\n])"|"%b"(?![^,\n])|"(?!%b\Z))*+\n)*+' % (_IN_QUOTES, _IN_QUOTES))
 _NOT_STRUCTURE = bytes(range(256)).translate(None, b'"[]{}\n')
 _AS_LISTS = bytes.maketrans(b"{}", b"[]")
 
@@ -158,7 +159,7 @@ def row_blocks(path: Path) -> Iterator[bytes]:
     begun = b""
     for lines in _line_blocks(path, MAX_ROW_BYTES, refuse):
         block = begun + lines
-        cut = _end_of_whole_rows(block)
+        cut = rows.end() if b'"' in block and (rows := _WHOLE_ROWS.match(block)) else len(block)
         begun = block[cut:]
         if len(begun) > MAX_ROW_BYTES:
             refuse()
@@ -166,16 +167,6 @@ def row_blocks(path: Path) -> Iterator[bytes]:
             yield block[:cut]
     if begun:
         yield begun
-
-
-def _end_of_whole_rows(block: bytes) -> int:
-    row_start = cell_end = 0
-    for cell in _QUOTED_CELL.finditer(block):
-        row_start = block.rfind(b"\n", cell_end, cell.start()) + 1 or row_start
-        if cell["open"] is not None:
-            return row_start
-        cell_end = cell.end()
-    return len(block)
 
 
 class Table:
@@ -192,7 +183,7 @@ class Table:
         self._tail = b""
         for block in self._blocks():
             if not self.size:
-                self.header = next(_parsed([block[: block.find(b"\n") + 1]]), [])
+                self.header = next(csv.reader(_lines(block[: block.find(b"\n") + 1])), [])
             self.size += len(block)
             self._tail = (self._tail + block[-TAIL_BYTES:])[-TAIL_BYTES:]
 
@@ -202,28 +193,33 @@ class Table:
         except READ_ERRORS:
             self.is_damaged = True
 
-    def rows(self, *columns: str) -> Iterator[tuple[str, ...]]:
-        """Yield two or more columns of each complete row. A missing column is an empty string."""
-        return self._cells(self._blocks(), columns)
+    def rows(self, *columns: str, having: re.Pattern[str] | None = None) -> Iterator[tuple[str, ...]]:
+        """Yield two or more columns of each complete row. A missing column is an empty string.
+
+        Where each row is one line, ``having`` saves the time to parse those in which it finds nothing.
+        """
+        return self._cells(self._blocks(), columns, having)
 
     def last_rows(self, *columns: str) -> Iterator[tuple[str, ...]]:
         """Like rows(), but only for the end of the file."""
         return self._cells([self._tail], columns)
 
-    def _cells(self, blocks: Iterable[bytes], columns: t.Sequence[str]) -> Iterator[tuple[str, ...]]:
+    def _cells(
+        self, blocks: Iterable[bytes], columns: t.Sequence[str], having: re.Pattern[str] | None = None
+    ) -> Iterator[tuple[str, ...]]:
         width = len(self.header)
         pick = operator.itemgetter(*(self.header.index(name) if name in self.header else -1 for name in columns))
-        rows = _parsed(blocks)
-        next(rows, None)  # the header, or a row that lacks its beginning
-        for row in rows:
-            if len(row) == width:
-                row.append("")
-                yield pick(row)
+        for number, block in enumerate(blocks):
+            lines = _lines(block)
+            if not number:
+                next(lines, None)  # the header, or a row that lacks its beginning
+            for row in csv.reader(filter(having.search, lines) if having else lines):
+                if len(row) == width:
+                    row.append("")
+                    yield pick(row)
 
 
-def _parsed(blocks: Iterable[bytes]) -> Iterator[list[str]]:
-    csv.field_size_limit(max(csv.field_size_limit(), MAX_ROW_BYTES))
-    for block in blocks:
-        text = block[: block.rfind(b"\n") + 1].decode("utf-8", "replace")  # a killed step may leave half a line
-        with contextlib.suppress(csv.Error):
-            yield from csv.reader(io.StringIO(text, newline=None))
+def _lines(block: bytes) -> Iterator[str]:
+    text = block[: block.rfind(b"\n") + 1].decode("utf-8", "replace")  # a killed step may leave half a line
+    csv.field_size_limit(max(csv.field_size_limit(), len(text)))
+    return io.StringIO(text, newline=None)

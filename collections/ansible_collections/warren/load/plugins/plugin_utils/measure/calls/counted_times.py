@@ -6,20 +6,21 @@
 from __future__ import annotations
 
 import bisect
-import functools
 import itertools
 import typing as t
 from collections.abc import Mapping, Sequence
 
 
+_DECADES = [10.0**power for power in range(12)]
+
+
 def three_digits(milliseconds: float) -> float:
-    """Round a time to the three significant digits that reports show. Rounding keeps the order, and so the ranks."""
-    return _of_microseconds(round(milliseconds * 1e3))
+    """Round a time to the three significant digits that reports show, and to whole microseconds.
 
-
-@functools.lru_cache(maxsize=1 << 16)
-def _of_microseconds(microseconds: int) -> float:
-    return float(f"{microseconds / 1e3:.3g}")
+    Rounding keeps the order, and so the ranks.
+    """
+    microseconds = _DECADES[bisect.bisect_right(_DECADES, milliseconds, 0, 11)]  # of the last digit
+    return (milliseconds * 1e3 / microseconds + 0.5) // 1 * microseconds / 1e3
 
 
 class SortedTimes(Sequence[float]):

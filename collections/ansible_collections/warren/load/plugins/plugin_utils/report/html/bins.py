@@ -42,7 +42,7 @@ class Peaks:
     def add(self, time: float, value: float) -> None:
         self.last_time = time
         if 0 <= time < self._axis.end:
-            index = int(time // self._axis.width)
+            index = int(time) // self._axis.width
             if value > self._peaks.get(index, -math.inf):
                 self._peaks[index] = value
 
@@ -81,8 +81,9 @@ class Gauge:
         if not math.isnan(held):
             width = self._axis.width
             self.peaks.add(since, held)
-            for index in range(max(0, math.ceil(since / width)), math.ceil(min(time, self._axis.end) / width)):
-                self.peaks.add(index * width, held)
+            if since // width != time // width:
+                for index in range(max(0, math.ceil(since / width)), math.ceil(min(time, self._axis.end) / width)):
+                    self.peaks.add(index * width, held)
 
 
 class Change:
@@ -158,11 +159,11 @@ class CallBins:
         return whole
 
     def add(self, time: float, took: float) -> None:
-        index = OUTSIDE
         if 0 <= time < self._axis.end:
-            index = int(time // self._axis.width)
+            counts = self._bins[int(time) // self._axis.width]
             self.sent.add(time)
-        counts = self._bins[index]
+        else:
+            counts = self._bins[OUTSIDE]
         counts[took] = counts.get(took, 0) + 1
 
     def by_bin(self) -> list[dict[float, int]]:

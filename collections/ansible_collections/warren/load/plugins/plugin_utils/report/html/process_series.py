@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import math
+import re
 import typing as t
 from collections.abc import Callable, Iterator
 
@@ -70,6 +71,7 @@ _SERIES: dict[str, Callable[[Metrics], Callable[[float, float], None]]] = {
     f"{RAFT}_count": lambda metrics: metrics.raft_commit.add_count,
     WORKERS_DOWN: lambda metrics: metrics.add_workers_down,
 }
+_CHARTED = re.compile(',"?(?:' + "|".join(name.partition("{")[0] for name in _SERIES) + ")")
 
 
 def _check_count(file: SamplerFile, processes: t.Sized) -> None:
@@ -97,14 +99,18 @@ def read_usage(file: SamplerFile, axis: TimeAxis, hold: tuple[float, float]) -> 
 def read_metrics(file: SamplerFile, axis: TimeAxis) -> dict[str, Metrics]:
     """Return each process's metrics by name. An empty value ends a series. Raises PastLimitError."""
     by_name: dict[str, Metrics] = {}
-    for unix_time, name, metric, cell in file.table.rows("time", "name", "metric", "value"):
+    run_start = file.run_start
+    for unix_time, name, metric, cell in file.table.rows("time", "name", "metric", "value", having=_CHARTED):
         if metric not in _SERIES:
             continue
-        time, value = _number(unix_time) - file.run_start, _number(cell)
-        if abs(time) < LONGEST_RUN and (math.isfinite(value) or not cell):
-            if name not in by_name:
-                by_name[name] = Metrics(axis)
+        try:
+            time, value = float(unix_time) - run_start, float(cell or "nan")
+        except ValueError:
+            continue
+        if -LONGEST_RUN < time < LONGEST_RUN and (math.isfinite(value) or not cell):
+            if (metrics := by_name.get(name)) is None:
+                metrics = by_name[name] = Metrics(axis)
                 _check_count(file, by_name)
-            by_name[name].last_time = max(by_name[name].last_time, time)
-            _SERIES[metric](by_name[name])(time, value)
+            metrics.last_time = time
+            _SERIES[metric](metrics)(time, value)
     return by_name

@@ -23,7 +23,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.html.series imp
 from ansible_collections.warren.load.plugins.plugin_utils.results import stored_files
 from ansible_collections.warren.load.plugins.plugin_utils.run.load.journal_so_far import catch_up
 from ansible_collections.warren.load.plugins.plugin_utils.run.state import RunState
-from ansible_collections.warren.load.tests.support import soaks
+from ansible_collections.warren.load.tests.support import soak_files
 from ansible_collections.warren.load.tests.support.documents import document_with
 from ansible_collections.warren.load.tests.support.runs import FakeHost
 
@@ -35,13 +35,13 @@ def small_batches(monkeypatch):
 
 
 def events_of(*arguments, **options):
-    return list(journal.of_texts(line.encode() for line in soaks.journal(*arguments, **options)))
+    return list(journal.of_texts(line.encode() for line in soak_files.journal(*arguments, **options)))
 
 
 def charted(folder, minutes):
     (folder / "samples").mkdir(parents=True, exist_ok=True)
-    (folder / "samples/journal.jsonl").write_text("".join(soaks.journal(minutes)))
-    (folder / "samples/latency-samples.csv").write_text("".join(soaks.calls(60 * minutes + 60, rate=1)))
+    (folder / "samples/journal.jsonl").write_text("".join(soak_files.journal(minutes)))
+    (folder / "samples/latency-samples.csv").write_text("".join(soak_files.calls(60 * minutes + 60, rate=1)))
     return ChartedRun(document_with({"run": {"started": "2027-01-15T08:00:00+00:00"}}), folder)
 
 
@@ -76,17 +76,17 @@ def test_the_example_of_a_miss_survives_condensing():
         return example.service.name, example[1:], replay.origin, list(replay.service_entries(example.service, math.inf))
 
     whole = events_of(150, surplus={200})
-    kept = condensing.for_examples(whole, {"example": f"{soaks.id_of(300, 2)} is missing."})
+    kept = condensing.for_examples(whole, {"example": f"{soak_files.id_of(300, 2)} is missing."})
     assert example_in(kept) == example_in(whole)
-    assert example_in(kept)[0] == soaks.name_of(200)
-    assert [soaks.name_of(number) in Replay(kept).ledger.by_name for number in (299, 300)] == [False, True]
+    assert example_in(kept)[0] == soak_files.name_of(200)
+    assert [soak_files.name_of(number) in Replay(kept).ledger.by_name for number in (299, 300)] == [False, True]
     assert len(kept) < len(whole) / 4
 
 
 @pytest.mark.usefixtures("small_batches")
 def test_each_line_of_the_journal_is_fetched_once(tmp_path):
     run, host = SimpleNamespace(state=RunState(tmp_path), work_dir="/work"), FakeHost()
-    text, fetched, kept, get = "".join(soaks.journal(100, surplus={30})), [], [], host.get
+    text, fetched, kept, get = "".join(soak_files.journal(100, surplus={30})), [], [], host.get
 
     def counting_get(path, dest, offset):
         get(path, dest, offset)
@@ -106,7 +106,7 @@ def test_each_line_of_the_journal_is_fetched_once(tmp_path):
 def test_a_killed_steps_calls_are_counted_once_there_are_many(tmp_path, monkeypatch):
     def summarized(seconds):
         path = tmp_path / "latency-samples.csv"
-        path.write_text("".join([*soaks.calls(seconds), f"{soaks.ZERO},1,1,9,timed out,ListServices\n"]))
+        path.write_text("".join([*soak_files.calls(seconds), f"{soak_files.ZERO},1,1,9,timed out,ListServices\n"]))
         return killed_calls.summarize(stored_files.Table(path))
 
     monkeypatch.setattr(stored_files, "BLOCK_BYTES", 4096)

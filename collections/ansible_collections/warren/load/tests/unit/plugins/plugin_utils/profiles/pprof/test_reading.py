@@ -11,6 +11,7 @@ import hypothesis
 import hypothesis.strategies as st
 import pytest
 
+from ansible_collections.warren.load.plugins.plugin_utils.profiles.pprof import reading
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.pprof.profile import (
     Frame,
     Location,
@@ -290,3 +291,9 @@ def test_values_add_up_to_the_totals():
 def test_a_large_profile_is_read_as_it_was_written():
     written = made.large(random.Random(2), 200)
     assert without_mapping(parse(made.encoded(written))) == written
+
+
+@pytest.mark.parametrize(("repeats", "limit"), [(2049, "a stack of more than 4096 calls"), (51, "more than 100 calls")])
+def test_stacks_past_a_limit_are_refused(monkeypatch, repeats, limit):
+    monkeypatch.setattr(reading, "MAX_CALLS", 100)
+    assert limit in sentence(made.encoded(heap([Sample(TREE * repeats, (1, 1, 1, 1), ())])))
