@@ -16,7 +16,7 @@ from ...module_utils.records.measurements.calls import LatencyResult, SlowCall
 from ...module_utils.stats.summaries import latency_summary, ranked_latency_summary
 from ...module_utils.text.csv_cells import unescape_formula
 from ..measure.calls.counted_times import SortedTimes, three_digits
-from ..results.stored_files import Table
+from ..results.stored_files import MAX_NAME_LENGTH, MAX_TEXT_LENGTH, Table
 
 SLOWEST_CALLS_LISTED = 10  # how many of the slowest calls the results list
 MAX_EXACT_CALLS = 500_000  # more times than this are rounded and counted
@@ -56,7 +56,11 @@ def _planned_calls(table: Table) -> Iterator[tuple[str, str, float, float, float
             due_at, service_time, response_time = float(origin) + due, 1e3 * (end - float(sent)), 1e3 * (end - due)
         except ValueError:
             continue
-        if part == planned and method and math.isfinite(due_at + 1e3 * (service_time + response_time)):
+        if (
+            part == planned
+            and 0 < len(method) <= MAX_NAME_LENGTH
+            and math.isfinite(due_at + 1e3 * (service_time + response_time))
+        ):
             yield method, error and unescape_formula(error), due_at, service_time, response_time
 
 
@@ -72,7 +76,7 @@ def summarize(table: Table) -> LatencyResult:
         if not error or error.startswith(WRONG_REPLY_PREFIX):
             service_times.add(service_time)
             response_times.add(response_time)
-        elif error in errors or len(errors) < MAX_TEXTS:
+        elif error in errors or (len(errors) < MAX_TEXTS and len(error) <= MAX_TEXT_LENGTH):
             errors[error] += 1
         push = heapq.heappush if len(slowest) < SLOWEST_CALLS_LISTED else heapq.heappushpop
         push(slowest, (response_time, -calls, due_at, method, error))

@@ -26,6 +26,8 @@ from ...module_utils.text.untrusted import MAX_DEPTH, MEGABYTE, TooLarge
 MAX_BYTES = 4096 * MEGABYTE
 MAX_LINES = 60_000_000
 MAX_ROW_BYTES = MEGABYTE
+MAX_TEXT_LENGTH = 16384  # a longer error is counted, but not kept
+MAX_NAME_LENGTH = 512  # a row with a longer name or id is damaged
 MAX_EVENT_BYTES = untrusted.MAX_REPLY_BYTES  # an event may list all containers of a reply
 BLOCK_BYTES = MEGABYTE  # at most as much as a line may have
 TAIL_BYTES = 1 << 14

@@ -26,7 +26,7 @@ from ...profiles.pprof.profile import Frame
 from ...results.loader import load
 from ...results.model import Results, program_of
 from ...results.results_error import ResultsError
-from ...results.stored_files import PastLimitError, Table
+from ...results.stored_files import MAX_NAME_LENGTH, PastLimitError, Table
 
 CPU, ALLOCATIONS, HEAP = "CPU", "allocations", "heap"
 WAITING = "waiting"  # the time that goroutine dumps show
@@ -236,7 +236,8 @@ def _sampled_calls(table: Table) -> Iterator[tuple[str, float]]:
     default_method = next((method for column, method in _METHOD_BY_COLUMN.items() if column in table.header), "")
     if {"origin_unix_s", "done_s"}.issubset(table.header):
         for method, origin, done, error in table.rows("method", "origin_unix_s", "done_s", "error"):
-            if (method or default_method) and done and (not error or error.startswith(WRONG_REPLY_PREFIX)):
+            is_named = 0 < len(method or default_method) <= MAX_NAME_LENGTH
+            if is_named and done and (not error or error.startswith(WRONG_REPLY_PREFIX)):
                 yield method or default_method, float(origin) + float(done)
 
 

@@ -10,7 +10,6 @@ import itertools
 import typing as t
 from collections.abc import Mapping, Sequence
 
-
 _DECADES = [10.0**power for power in range(12)]
 
 

@@ -14,7 +14,7 @@ from collections.abc import Iterable, Iterator
 from ....module_utils.api.errors import NotLeader, from_message
 from ....module_utils.text.untrusted import MEGABYTE
 from ...measure.calls.counted_times import three_digits
-from ...results.stored_files import Table
+from ...results.stored_files import MAX_TEXT_LENGTH, Table
 from .bins import LONGEST_RUN, CallBins, Occurrences, TimeAxis
 
 COLUMNS = ("origin_unix_s", "intended_s", "sent_s", "done_s", "error", "status")
@@ -54,7 +54,7 @@ class CallFile(t.NamedTuple):
                 yield time, took, error
 
 
-@functools.lru_cache(maxsize=256)
+@functools.lru_cache(maxsize=32)
 def _is_redirect(error: str) -> bool:
     return isinstance(from_message(error), NotLeader)
 
@@ -81,7 +81,7 @@ class Calls:
                     add(time, rounded(took))
                 elif 0 <= time < axis.end:
                     self.failed.add(time, rounded(took))
-                    has_room = error in self.errors or len(self.errors) < MAX_ERRORS
+                    has_room = error in self.errors or (len(self.errors) < MAX_ERRORS and len(error) <= MAX_TEXT_LENGTH)
                     self.errors[error if has_room else OTHER_ERRORS].add(time)
 
     def of(self, *kinds: str) -> CallBins:

@@ -17,11 +17,11 @@ from ....module_utils.records import events as ev
 from ....module_utils.records.container_ids import ServiceLog, ServiceLogs
 from ....module_utils.records.measurement import value_at
 from ...measure.calls.condensing import SETTLING_SECONDS
-from ...results.stored_files import PastLimitError, Table
+from ...results.stored_files import MAX_NAME_LENGTH, PastLimitError, Table
 from .bins import LONGEST_RUN, MAX_CURVE_POINTS, Points
 
 BATCH = 20_000  # the number of events, and of a count's changes, after which they are reduced
-MAX_ENTRIES = 1_000_000  # the steps, services and containers that are in memory at once
+MAX_ENTRIES = 2_000_000  # the steps, services and containers that are in memory at once
 
 
 class Mark(t.NamedTuple):
@@ -49,7 +49,9 @@ class StartTimes:
         """Raises PastLimitError."""
         columns = ("container", "service", "scheduling_latency_s", "create_to_running_s")
         for container, name, to_placed, to_running in table.rows(*columns) if "container" in table.header else ():
-            self._count += 1
+            if len(container) + len(name) > MAX_NAME_LENGTH:
+                continue
+            self._count += container not in self.placed[name]
             if self._count > MAX_ENTRIES:
                 raise PastLimitError(table.path, f"takes the run's samples past {MAX_ENTRIES} containers")
             with contextlib.suppress(ValueError):

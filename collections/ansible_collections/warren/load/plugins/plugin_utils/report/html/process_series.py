@@ -10,7 +10,7 @@ import re
 import typing as t
 from collections.abc import Callable, Iterator
 
-from ...results.stored_files import PastLimitError, Table
+from ...results.stored_files import MAX_NAME_LENGTH, PastLimitError, Table
 from .bins import LONGEST_RUN, Change, Gauge, Mean, Peaks, Rate, TimeAxis
 
 MAX_PROCESSES = 1000  # of one host
@@ -87,6 +87,8 @@ def read_usage(file: SamplerFile, axis: TimeAxis, hold: tuple[float, float]) -> 
         if name == HOST or not abs(time := _number(unix_time) - file.run_start) < LONGEST_RUN:
             continue
         if name not in adders:
+            if len(name) > MAX_NAME_LENGTH:
+                continue
             usage = by_name[name] = Usage(axis, hold)
             adders[name] = usage.resident.add, usage.cpu.add, usage.private_bytes.add, usage.open_files.add
             _check_count(file, by_name)
@@ -101,7 +103,7 @@ def read_metrics(file: SamplerFile, axis: TimeAxis) -> dict[str, Metrics]:
     by_name: dict[str, Metrics] = {}
     run_start = file.run_start
     for unix_time, name, metric, cell in file.table.rows("time", "name", "metric", "value", having=_CHARTED):
-        if metric not in _SERIES:
+        if metric not in _SERIES or len(name) > MAX_NAME_LENGTH:
             continue
         try:
             time, value = float(unix_time) - run_start, float(cell or "nan")

@@ -117,3 +117,13 @@ def test_a_killed_steps_calls_are_counted_once_there_are_many(tmp_path, monkeypa
     for name in ("min", "p50", "p99", "max"):
         assert counted.response_time[name].value == pytest.approx(exact.response_time[name].value, rel=0.006)
         assert counted.response_time[name].missing == 1
+
+
+def test_failed_calls_are_all_counted_but_long_errors_are_not_kept(tmp_path):
+    run = charted(tmp_path, 1)
+    errors = ["short", *(f"{number}{'x' * stored_files.MAX_TEXT_LENGTH}" for number in range(3))]
+    path = tmp_path / "samples/latency-samples.csv"
+    path.write_text("".join([soak_files.CALLS, *(f"{soak_files.ZERO},1,1,2,{error},List\n" for error in errors)]))
+    assert {error: seen.count for error, seen in run.calls.errors.items()} == {"short": 1, "other errors": 3}
+    salvaged = killed_calls.summarize(stored_files.Table(path))
+    assert (salvaged.error_count, salvaged.errors) == (4, {"short": 1})
