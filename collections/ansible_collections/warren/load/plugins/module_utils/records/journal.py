@@ -131,6 +131,11 @@ def intact(lines: Iterable[Line], damaged: Callable[[str], None] | None = None) 
                 damaged(f"{damage} in {json.dumps(line)}")
 
 
+def of_texts(texts: Iterable[bytes]) -> Iterator[Event]:
+    """Yield the intact events in the lines of a journal, in today's shape."""
+    return intact(migrate(filter(None, map(_decode, texts))))
+
+
 def _event_of(line: Line) -> Event:
     tag = line.get("event")
     if not isinstance(tag, str):
