@@ -44,6 +44,7 @@ MODULES_NEEDING_LIBRARIES = (
 )
 # These keys of a module's result are meant for Ansible itself, and their values cannot be stored as JSON.
 ANSIBLE_RESULT_KEYS = ("ansible_facts", "deprecations", "exception", "invocation", "warnings")
+READING_SECONDS = 0.0005  # for each service that churn has put in the journal; six times what a slow machine takes
 POLL_INTERVAL = 1.0  # seconds between checks that ansible-playbook is still running
 
 
@@ -86,6 +87,7 @@ class ActionModule(ProgressAction):
 
     def run_phase(self, module: str, arguments: Arguments, label: str, polled: Callable[[Result], None]) -> Result:
         self.phase, self._polled = label, polled
+        self.reading_seconds = READING_SECONDS * self._run.schedule.demand.replaced
         result = self.follow(f"warren.load.{module}", _without_none(arguments), self._with_python())
         return self._strip_ansible_keys(result)
 

@@ -112,6 +112,8 @@ class ProgressAction(ReachingAction):
     """Whether the task returns early, leaving its module running, so that a profiling request can be forwarded."""
     deadline_moves = False
     """Whether the deadline restarts whenever the phase makes progress."""
+    reading_seconds = 0.0
+    """For how long the module may read a long journal. Its own deadline leaves that time out."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, object] | None = None) -> dict[str, t.Any]:
         """Let Ansible skip the task in check mode. It deprecates a result in which the action itself sets "skipped"."""
@@ -157,7 +159,7 @@ class ProgressAction(ReachingAction):
 
     def _follow(self, work_dir: str, task_vars: dict[str, object]) -> dict[str, object]:
         """Start the module in the background, unless its `job` runs already, and return its result."""
-        limit = _deadline_seconds(self._arguments.get("deadline")) + GRACE
+        limit = _deadline_seconds(self._arguments.get("deadline")) + self.reading_seconds + GRACE
         if job := self._arguments.get("job"):
             return self._wait_for_result(work_dir, str(job), limit, playbook_pid())
         quote = self._connection._shell.quote

@@ -303,6 +303,13 @@ def test_ansible_may_read_results_in_other_ways(screen, kind, monkeypatch):
     assert action.run() == {"changed": True}
 
 
+def test_a_module_is_not_killed_for_the_time_in_which_it_reads_a_long_journal(screen):
+    action = Action([*[seen('{"text": "reading the journal"}', STUB)] * 400, seen(result='{"changed": true}')])
+    action.reading_seconds = 400
+    assert action.run() == {"changed": True}
+    assert action.limits == [470]
+
+
 def test_check_mode_runs_nothing():
     with pytest.raises(AnsibleError, match="does not support check mode"):
         Action([""], check=True).run()
