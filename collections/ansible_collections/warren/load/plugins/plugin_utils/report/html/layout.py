@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import base64
+import contextlib
 import functools
 import gzip
 import hashlib
@@ -19,11 +20,13 @@ import urllib.parse
 from pathlib import Path
 
 import jinja2
+import jinja2.bccache
 from markupsafe import Markup
 
+from ....module_utils.files import write_whole
 from ....module_utils.text.masking import Secrets
 from ....module_utils.text.units import number
-from ...ansible_glue import shell
+from ...ansible_glue import bytecode, shell
 from ...display.columns import clean
 from ..model import Report, ReportedObjective
 from ..wording import log_labels
@@ -130,10 +133,17 @@ def _read(name: str) -> str:
     return (_TEMPLATES / name).read_text(encoding="utf-8")
 
 
+class _TemplateCache(jinja2.FileSystemBytecodeCache):
+    def dump_bytecode(self, bucket: jinja2.bccache.Bucket) -> None:
+        with contextlib.suppress(OSError):  # the folder may be gone
+            super().dump_bytecode(bucket)
+
+
 @functools.cache
 def _template() -> jinja2.Template:
     environment = jinja2.Environment(
         loader=jinja2.FileSystemLoader(_TEMPLATES),
+        bytecode_cache=_TemplateCache(bytecode.CACHE),
         autoescape=True,
         undefined=jinja2.StrictUndefined,
         finalize=lambda value: value if isinstance(value, Markup) else clean(value),
@@ -164,4 +174,15 @@ def _read_bundle(path: Path) -> PlotlyBundle:
     source = path.read_text(encoding="utf-8")
     header = source.partition("*/")[0] if source.startswith("/*") else ""
     licence = ". ".join(filter(None, (line.strip("/*! .") for line in header.splitlines())))
-    return PlotlyBundle(source, licence, base64.b64encode(gzip.compress(source.encode(), 6, mtime=0)).decode())
+    return PlotlyBundle(source, licence, base64.b64encode(_packed(source.encode())).decode())
+
+
+def _packed(script: bytes) -> bytes:
+    """Gzip a script, once for all runs of a series."""
+    path = Path(bytecode.CACHE, f"{hashlib.sha256(script).hexdigest()}.js.gz")
+    with contextlib.suppress(OSError):
+        return path.read_bytes()
+    packed = gzip.compress(script, 6, mtime=0)
+    with contextlib.suppress(OSError):  # the folder may be gone
+        write_whole(path, packed)
+    return packed
