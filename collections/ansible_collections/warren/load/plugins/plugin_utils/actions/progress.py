@@ -21,6 +21,7 @@ import typing as t
 from ansible.errors import AnsibleConnectionFailure
 
 from ...module_utils.generator.engine.status import lease_text
+from ...module_utils.records.limits import OPTIONS
 from ...module_utils.text import untrusted
 from ...module_utils.text.masking import masked
 from ..ansible_glue import ansible_compat
@@ -332,4 +333,4 @@ def _deadline_seconds(value: object) -> float:
         seconds = float(str(value))
     except ValueError:
         return DEADLINE
-    return seconds if 0 < seconds < 7 * 86400 else DEADLINE
+    return seconds if 0 < seconds <= OPTIONS["deadline"] else DEADLINE

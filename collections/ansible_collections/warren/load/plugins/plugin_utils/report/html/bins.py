@@ -13,12 +13,14 @@ import dataclasses
 import math
 from collections.abc import Iterable
 
+from ....module_utils.records.limits import DAY, MAX_RUN_DAYS
+
 Points = list[tuple[float, float]]
 Curve = list[float | None]
 
 MAX_TIME_BINS = 300
 MAX_CURVE_POINTS = 1500  # of a curve that has finer times than the bins
-LONGEST_RUN = 90 * 86400.0  # in seconds; timestamps further than this into a run are treated as corrupt
+LONGEST_RUN = float(MAX_RUN_DAYS * DAY)  # in seconds; timestamps further than this into a run are treated as corrupt
 OUTSIDE = -1  # in place of a bin's index
 
 

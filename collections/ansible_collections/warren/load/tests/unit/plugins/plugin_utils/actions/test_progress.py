@@ -310,6 +310,12 @@ def test_a_module_is_not_killed_for_the_time_in_which_it_reads_a_long_journal(sc
     assert action.limits == [470]
 
 
+def test_a_step_of_more_than_a_week_keeps_its_deadline(screen):
+    action = Action([seen(result='{"changed": true}')], args={"work_dir": "/w", "deadline": 30 * 86400})
+    action.run()
+    assert action.limits == [30 * 86400 + 60]
+
+
 def test_check_mode_runs_nothing():
     with pytest.raises(AnsibleError, match="does not support check mode"):
         Action([""], check=True).run()
