@@ -34,7 +34,8 @@ def test_the_benchmarks_that_compare_can_be_imported_in_the_release(tmp_path):
         pytest.skip(f"needs commit {releases.RELEASE} in git's history")
     release, _checkout = releases._copy_sides(tmp_path, archive.stdout)
     files = (releases.ROOT / releases.TESTS).glob("benchmark/bench_*.py")
-    modules = [f"{releases.__package__}.{file.stem}" for file in files if "benchmark.releases" in file.read_text()]
+    modules = [f"{releases.__package__}.{file.stem}" for file in files if "compare(" in file.read_text()]
+    assert modules
     done = subprocess.run(
         [sys.executable, "-c", f"import {', '.join(modules)}"],
         env=os.environ | {"PYTHONPATH": str(release / "collections")},

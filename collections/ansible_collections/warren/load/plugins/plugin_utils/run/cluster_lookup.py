@@ -56,7 +56,6 @@ CONSTANT_VARIABLES = (
 REGISTERED_ONCE = ("cluster_login",)
 _settled_cache: dict[str, dict[str, object]] = {}
 _found_once_cache: dict[tuple[str, str], object] = {}
-_usable_cpus = functools.cache(usable_cpus)
 IGNORE_RUNNING = "_load_ignore_running"  # a variable: derive the settings as if no sandbox were running
 
 
@@ -165,7 +164,7 @@ def derive(
     public.errors += errors
     scenario_path = _scenario_path(str(public.given("scenario_file") or ""))
     surroundings = Surroundings(
-        cpus=_usable_cpus(),
+        cpus=usable_cpus(),
         host=host,
         local=unless_omitted(templar.template, variables.get("ansible_connection")) == "local"
         or host not in magic_variables(variables)["groups"]["all"],

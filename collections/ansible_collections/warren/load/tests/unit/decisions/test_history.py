@@ -73,13 +73,13 @@ def test_a_series_that_cannot_be_listed_is_skipped(tmp_path, monkeypatch):
     assert read_runs(tmp_path).skipped == ["repeat-1 cannot be read (Permission denied)."]
 
 
-def test_a_run_that_is_too_deep_for_python_but_not_for_the_parser_is_skipped(tmp_path, monkeypatch):
-    def recurse(_path, **_options):
-        raise RecursionError
-
+def test_a_run_that_is_too_deep_for_python_but_not_for_the_parser_is_skipped(tmp_path):
     stored_runs.store(tmp_path, stored_runs.run(0, id="deep"))
-    monkeypatch.setattr(folder, "load", recurse)
-    assert read_runs(tmp_path).skipped == ["deep/results.json is nested too deeply."]
+    path = tmp_path / "deep/results.json"
+    path.write_text(f'{{"mine": {"[" * 2000}{"]" * 2000}, {path.read_text()[1:]}')
+    (reason,) = read_runs(tmp_path).skipped
+    assert "deep/results.json" in reason
+    assert "60 levels" in reason
 
 
 def test_a_red_run_is_reported_with_its_main_problem(tmp_path):

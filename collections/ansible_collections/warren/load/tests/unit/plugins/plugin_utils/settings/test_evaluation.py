@@ -205,8 +205,8 @@ def test_without_hosts_or_an_endpoint_the_playbook_uses_the_sandbox(start, monke
     _variables, templar, loader = start(
         files={"hosts.ini": ""}, play_vars=json.dumps({"warren_load_endpoint": endpoint})
     ).seen("localhost")
-    plays = loader.load_from_file(f"{COLLECTION}/playbooks/_settings.yml", trusted_as_template=True)
-    assert templar.evaluate_conditional(plays[1]["tasks"][0]["when"]) == is_sandbox
+    tasks = loader.load_from_file(f"{COLLECTION}/playbooks/tasks/add_hosts.yml", trusted_as_template=True)
+    assert templar.evaluate_conditional(tasks[0]["when"]) == is_sandbox
 
 
 def test_a_name_that_is_no_identifier_is_refused_and_spoils_no_other_setting(start):
