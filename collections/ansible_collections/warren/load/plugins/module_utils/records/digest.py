@@ -116,6 +116,10 @@ class Digest:
         """The events, except those about container records, churn and forgotten services. Steps have no results."""
         return list(self._events.values())
 
+    @property
+    def has_forgotten(self) -> bool:
+        return bool(self._forgotten)
+
     def active_ids(self) -> set[str]:
         """Return the containers that no poll has seen end, of the services that the run has not deleted."""
         living = (service for service in self._services.values() if not service.delete_sent)
@@ -215,8 +219,9 @@ class Digest:
         elif isinstance(event, ev.RecordsChanged):
             self._ended.update(container for container in event.ended if container in self.nodes)
             for service_id, count in event.of.items():
-                if service_id in self._services:
-                    self._services[service_id].running = count
+                # A step that times calls journals its polls when it ends, so a follower may need the service back.
+                if self.follower or service_id in self._services:
+                    self._service(service_id).running = count
         elif isinstance(event, ev.StatesChanged):
             self._merge_states(event)
         else:

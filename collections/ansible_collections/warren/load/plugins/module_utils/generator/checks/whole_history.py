@@ -80,7 +80,8 @@ class WholeHistory:
             case ev.NodesChanged():
                 self.listed_nodes.update(event.to)
             case ev.RecordsRemoved():
-                self.removals |= event.last_seen
+                for container_id, seen_at in event.last_seen.items():  # concurrent steps journal in any order
+                    self.removals[container_id] = max(seen_at, self.removals.get(container_id, seen_at))
 
     def damaged(self, line: str) -> None:
         self.unreadable.add("journal.jsonl", line)

@@ -500,7 +500,7 @@ async def _read_initial_state(cluster: Cluster, options: Options, reporter: Repo
     listed_at = time.time()
     services = await retries(observer.services)
     await lost_writes.record_lost_writes(cluster, reporter, {service.id for service in services}, listed_at)
-    events = digest_of(reporter.journal).events
+    events = digest_of(reporter.journal, awaited.sizes).events
     awaited.drop(lost_writes.lost_creates(events).values(), Ledger(events).deleted())
     awaited.add_listed(services, rollout_sizes)
     if not (awaited.sizes or options.expected or awaited.lost):

@@ -215,6 +215,8 @@ class Changes:
 
     def _remember(self, nodes: dict[str, str]) -> None:
         """Add the nodes of a poll's containers. An incomplete reply never makes current containers be forgotten."""
+        for container_id in nodes:  # keep them in the order in which they were last seen
+            self._nodes.pop(container_id, None)
         self._nodes |= nodes
         self._most_records = max(self._most_records, len(nodes))
         if (surplus := len(self._nodes) - 2 * self._most_records - RECENT_RECORDS) > 0:

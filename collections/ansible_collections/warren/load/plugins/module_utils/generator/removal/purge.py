@@ -140,7 +140,8 @@ class Cleanup:
         self._advanced_at = time.monotonic()  # when Warren last deleted or retired something
         self._retired_count = 0  # how many of the remaining records are marked for shutdown
         self._reports_cut_short = False
-        events = digest_of(reporter.journal).events
+        digest = digest_of(reporter.journal)
+        events = digest.events
         self._created_ids, self._deleted_at = _journaled_ids(events, options)
         # The trial purge is a report of a container's state, so a Warren that ignores those would never react to it.
         self._reports_work = not any(isinstance(event, ReportsIgnored) for event in events)
@@ -158,7 +159,8 @@ class Cleanup:
         self._empty_since = math.inf  # the monotonic time at which a poll first found no service left
         self._recorder = ContainerRecorder(reporter)
         self.deletes = TimedDeletes(cluster, reporter)
-        self.leftovers = Leftovers(self._deleted_at)
+        # The forgotten services left no records, so the remembered ones cannot show that Warren always leaves them.
+        self.leftovers = Leftovers(None if digest.has_forgotten else self._deleted_at)
         self.services: dict[str, ServiceRecord] = {}  # every service selected for cleanup so far, by id
         self.containers: dict[str, ContainerRef] = {}  # every container record selected for cleanup so far, by id
         self.services_left: set[str] = set()

@@ -6,6 +6,7 @@
 import asyncio
 import copy
 import json
+import time
 import tracemalloc
 
 import pytest
@@ -21,6 +22,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.claims.claim
 from ansible_collections.warren.load.plugins.module_utils.generator.engine import loop
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import (
+    await_containers,
     cleanup,
     create,
     hold,
@@ -28,6 +30,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.phases impor
 )
 from ansible_collections.warren.load.plugins.module_utils.generator.phases.faults import audit_writes
 from ansible_collections.warren.load.plugins.module_utils.generator.polling import record_watch
+from ansible_collections.warren.load.plugins.module_utils.generator.removal.purge import Cleanup
 from ansible_collections.warren.load.plugins.module_utils.records import digest, events, journal
 from ansible_collections.warren.load.plugins.module_utils.records.run_containers import EARLIER_FILE
 from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
@@ -196,3 +199,74 @@ def test_long_work_shows_progress_and_postpones_the_deadline(tmp_path, virtual_c
 
     assert loop.run(main) == pytest.approx(10, abs=0.1)
     assert json.loads((tmp_path / "status.json").read_text())["text"] == "reading for 100 s"
+
+
+def test_a_stop_that_a_parallel_step_journals_after_the_service_was_forgotten_counts(tmp_path):
+    warren, first = soaked(tmp_path)
+    polls = (event for event in journal.read(tmp_path / "journal.jsonl") if isinstance(event, events.RecordsChanged))
+    ran_at = next(poll.at for poll in polls if poll.of.get(first.id) == 2)
+    with Reporter(tmp_path, "latency", None) as reporter:
+        reporter.event(events.RecordsChanged(at=ran_at + 1, of={first.id: 1}))
+        reporter.event(events.RecordsChanged(at=ran_at + 2, of={first.id: 2}))
+    measured, _told, _run = judged(warren, tmp_path / "late", (tmp_path / "journal.jsonl").read_bytes())
+    assert measured.invariants.containers_ended == 1
+
+
+def test_one_old_leak_does_not_show_that_warren_leaves_all_records(tmp_path, virtual_clock):
+    warren = LastingWarren()
+    step(warren, tmp_path, create, create.Options(RUN_ID, SERVICES, 2, IMAGE))
+    leaked = next(iter(warren.containers.values()))
+    with Reporter(tmp_path, "hold", None) as reporter:
+        record_watch.Changes(reporter).take([leaked], time.time())
+        for service_id, seconds in zip(list(warren.services), (0, 60, 0, 0), strict=True):
+            asyncio.run(warren.delete(service_id))
+            reporter.event(events.DeleteSent(ids=[service_id]))
+            reporter.event(events.Deleted(ids=[service_id]))
+            virtual_clock.sleep(seconds)
+        reporter.event(events.CreateSent(service="replacement", replicas=2))
+        warren.containers[leaked.id] = leaked
+        removal = Cleanup(warren, cleanup.Options(RUN_ID), reporter)
+        asyncio.run(removal.look())
+    removal.leftovers.record_delete()
+    assert removal.leftovers.waiting
+
+
+def test_a_wait_drops_a_deleted_service_that_is_forgotten_while_it_lists(tmp_path):
+    warren = LastingWarren()
+    step(warren, tmp_path, create, create.Options(RUN_ID, SERVICES, 2, IMAGE))
+    *deleted_ids, kept_id = warren.services
+    answer = warren.answer
+    with Reporter(tmp_path, "await", None) as reporter:
+        for service_id in deleted_ids:
+            asyncio.run(warren.delete(service_id))
+        reporter.event(events.DeleteSent(ids=deleted_ids))
+        reporter.event(events.Deleted(ids=deleted_ids))
+
+        def answer_beside_churn(method):
+            reporter.event(events.CreateSent(service="replacement", replicas=2))
+            return answer(method)
+
+        warren.answer = answer_beside_churn
+        state = asyncio.run(await_containers._read_initial_state(warren, await_containers.Options(RUN_ID), reporter))
+    assert list(state.awaited.sizes) == [warren.services[kept_id].name]
+
+
+def test_an_old_container_that_one_poll_omits_is_not_forgotten(tmp_path, monkeypatch):
+    monkeypatch.setattr(record_watch, "RECENT_RECORDS", 2)
+
+    def record(name, node="worker-1"):
+        return message("Container")(id=name, service_id="s1", node_id=node, desired_state="running")
+
+    with Reporter(tmp_path, "hold", None) as reporter:
+        changes = record_watch.Changes(reporter)
+        for number in range(20):
+            changes.take([record("old"), record(f"c{number}")], number)
+        changes.take([record("c20")], 20)
+        changes.take([record("old", "worker-2"), record("c20")], 21)
+    moves = [event.to for event in journal.read(reporter.journal.path) if isinstance(event, events.ContainersMoved)]
+    assert moves == [{"old": "worker-2"}]
+
+
+def test_the_latest_sighting_of_a_removed_record_counts():
+    removals = [events.RecordsRemoved(last_seen={"c1": seen_at}) for seen_at in (30.0, 10.0)]
+    assert whole_history.WholeHistory(removals).removals == {"c1": 30.0}
