@@ -59,15 +59,18 @@ def find_nodes(run: Run, host: StageHost) -> None:
 def runtimes_to_clean(run: Run) -> dict[str, Runtime]:
     """Return the hosts on which cleanup.yml looks for containers.
 
-    Without warren_load_binary the settings do not say which workers are hollow, but their pid files do.
+    Without warren_load_binary the settings do not say which workers are hollow, but their pid files do. Their hosts
+    need no containerd. One that answers may still have the containers of a real worker.
     """
 
-    def is_hollow(name: str) -> bool:
-        processes = run.state.inspected.get(name, {}).get("processes", ())
-        return {process.get("labels", {}).get("role") for process in processes} == {"hollow-worker"}
+    def needs_no_containerd(name: str) -> bool:
+        report = run.state.inspected.get(name)
+        if not report or ("_runtimes" in report and report["_runtimes"]["usable"]):
+            return False
+        return {process.get("labels", {}).get("role") for process in report.get("processes", ())} == {"hollow-worker"}
 
     runtimes = {} if run.settings["endpoint"] else run.nodes.runtimes | run.nodes.abandoned
-    return {name: runtime for name, runtime in runtimes.items() if not is_hollow(name)}
+    return {name: runtime for name, runtime in runtimes.items() if not needs_no_containerd(name)}
 
 
 def stop_watching(run: Run, host: StageHost) -> Result:

@@ -67,6 +67,11 @@ def test_a_cleanup_expects_no_containerd_beside_a_hollow_worker(inspected, role,
     assert list(watch.runtimes_to_clean(run)) == cleaned
 
 
+def test_a_cleanup_searches_a_containerd_that_answers_beside_a_hollow_worker(inspected):
+    run = inspected(report(HAND, process(HAND, "worker", "beta", labels={"role": "hollow-worker"}))).run()
+    assert list(watch.runtimes_to_clean(run)) == [HAND]
+
+
 @pytest.mark.parametrize("host", [BOSS, "localhost"])
 def test_a_worker_counts_in_any_group(inspected, host):
     run = inspected(report(host, process("beta", "worker", "beta")), workers=()).run()
