@@ -21,7 +21,8 @@ from axe_playwright_python.sync_playwright import Axe
 from playwright.sync_api import expect, sync_playwright
 
 from ansible_collections.warren.load.plugins.module_utils.text.secret_values import REMOVED
-from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import render
+from ansible_collections.warren.load.plugins.plugin_utils.report.content import content as report_of
+from ansible_collections.warren.load.plugins.plugin_utils.report.html import page as html_page
 from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
 from ansible_collections.warren.load.plugins.plugin_utils.run.end import unfinished
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.assembly import assemble
@@ -34,6 +35,10 @@ JENKINS = "sandbox allow-same-origin; default-src 'none'; img-src 'self'; style-
 HOSTILE = "</script><!--<a href='//127.0.0.1:9'>a</a><img src=x onerror=alert(1)>{{7*7}}&lt;"
 TIMEOUT = 120_000  # ms, for a busy machine
 expect.set_options(timeout=TIMEOUT)
+
+
+def render(document, folder):
+    return html_page.render(document, folder, report_of(document))
 
 
 @pytest.fixture(scope="module")
