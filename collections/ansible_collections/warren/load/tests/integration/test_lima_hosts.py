@@ -153,13 +153,13 @@ REFUSED: dict[str, dict[str, Any]] = {
     "lima_hosts_image is 'ubuntu': choose one of ubuntu-24.04, ubuntu-26.04, debian-12": {"lima_hosts_image": "ubuntu"},
     "of memory, but only ": {"lima_hosts_memory": "9000GiB"},
     "The size '2 gigs' in lima_hosts_memory or lima_hosts_disk cannot be parsed": {"lima_hosts_memory": "2 gigs"},
-    "warren-worker-1 needs 8681 GiB of memory for 1000000 containers of 8 MB": {
+    "warren-worker-1 needs 2171 GiB of memory for 250000 containers of 8 MB": {
         "lima_hosts_memory": "",
         "warren_load_services": 1000,
-        "warren_load_replicas": 1000,
+        "warren_load_replicas": 250,
     },
     "warren_load_scale is 'huge'": {"warren_load_scale": "huge"},
-    "of disk, but only ": {"lima_hosts_disk_used": "900TiB"},
+    "of disk, but only ": {"lima_hosts_disk_used": "90TiB"},
     "There is no no-limactl here: install Lima 1.0 or later": {"lima_hosts_limactl": "no-limactl"},
 }
 

@@ -73,7 +73,10 @@ def size(text: object) -> int:
     number, unit = match.groups()
     byte_count = float(number) * 1024 ** ("KMGT".index(unit) + 1)
     if byte_count > MAX_TIB << 40:
-        raise LimactlError(f"lima_hosts_memory or lima_hosts_disk is too large: give at most {MAX_TIB}TiB.")
+        raise LimactlError(
+            f"A size in lima_hosts_memory, lima_hosts_disk or lima_hosts_disk_used is too large: give at most "
+            f"{MAX_TIB}TiB."
+        )
     return int(byte_count)
 
 
