@@ -102,6 +102,7 @@ class Fact(enum.Flag):
     LATE_WORKER = enum.auto()  # it missed several deadlines
     UNPLACED = enum.auto()  # for a minute, a replica got no container from a manager that answered
     STRAY = enum.auto()  # containers were placed on a node that never existed
+    UNLISTED = enum.auto()  # for a minute, a manager that answered listed none of the starts that it had acknowledged
     CANNOT_START = enum.auto()  # containers are missing because their starts failed, and not by a timeout
     SURPLUS = enum.auto()  # of containers that replace none
     OUTDATED = enum.auto()  # each service that did not converge has all its replicas, some with the old image
@@ -158,6 +159,7 @@ _NEED_HEARTBEATS = (
     "manager-memory",
 )
 _GOROUTINES = ("kept.goroutines", "leaks.goroutines", "resources.goroutines_growth")
+_NOT_MERELY_LATE = Fact.UNPLACED | Fact.STRAY | Fact.UNLISTED | Fact.CANNOT_START
 _NO_LATENESS = Fact.UNPLACED | Fact.SURPLUS | Fact.HAD_FAULT
 
 TABLE = (
@@ -199,7 +201,7 @@ TABLE = (
     Blame((SYMPTOM,), Fact.SERVICES_FOREIGN, TEST_BED, FOREIGN_SERVICES),
     Blame((SYMPTOM,), Fact.FAULT_ACTIVE, TEST_BED, NOT_UNDONE),
     # A phase on a busy host. Its lack of CPU is stored, and can explain a miss, only if the first row applies.
-    Blame((UNFINISHED_WORK.name,), Fact.STARVED, TEST_BED, BUSY_HOST, Fact.UNPLACED | Fact.STRAY | Fact.CANNOT_START),
+    Blame((UNFINISHED_WORK.name,), Fact.STARVED, TEST_BED, BUSY_HOST, unless=_NOT_MERELY_LATE),
     Blame((PHASE,), Fact.STARVED | Fact.MISS_INVALID, TEST_BED, BUSY_HOST),
     # A miss on a busy host. Calls pile up in a starved manager's memory, and late heartbeats replace containers.
     Blame(("update-finished",), Fact.OUTDATED, WARREN, BUILD),

@@ -65,7 +65,7 @@ def mark_cpu_shortages(
     marked = mark_loss({name: mark(phase, phase) for name, phase in measurements.items()}, measurements.recovery)
     if waited := measurements.await_:
         facts = holding({Fact.STRAY: waited.stray, Fact.CANNOT_START: failed_starts.failed_outright(measurements)})
-        marked["await"] = mark(waited, waited, facts)
+        marked["await"] = mark(waited, waited, facts | holding({Fact.UNLISTED: waited.ignored_reports}))
     if steps := measurements.steps:
         marked["steps"] = {
             key: mark_loss(tree_at(mark(step, step)), steps.get(text_at(step, "recovery_step"), measurements.recovery))

@@ -53,6 +53,13 @@ def test_missing_containers_are_excused_only_by_a_wait_that_can_explain_them(kin
     assert found["containers-running"]["verdict"] == verdict
 
 
+def test_a_busy_host_does_not_excuse_acknowledged_starts_that_are_never_listed():
+    waited = STUCK | {"ignored_reports": {"containers": 128, "seconds": 64.2}}
+    assert (
+        judged({"await": waited}, {"managers": [process("one", 100, 200)]})["containers-running"]["verdict"] == "fail"
+    )
+
+
 @pytest.mark.parametrize(("unplaced_for", "verdict"), [(59, "invalid"), (60, "fail")])
 def test_a_busy_host_does_not_excuse_replicas_that_get_no_record_for_a_minute(unplaced_for, verdict):
     found = judged({"await": STUCK | {"unplaced_for": unplaced_for}}, {"managers": [process("one", 100, 200)]})
