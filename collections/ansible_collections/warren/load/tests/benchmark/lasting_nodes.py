@@ -64,8 +64,8 @@ def collecting(folder, seconds):
         state_folder.write(str(folder / name), json.dumps(content))
 
     def run():
-        (row,) = sampler.collect(str(folder), RUN_ID, (None, None)).rows
-        assert row.rss_peak.n >= seconds - 1
+        rows = sampler.collect(str(folder), RUN_ID, (None, None)).rows
+        assert rows[0].rss_peak.n >= seconds - 1
 
     return run
 

@@ -28,8 +28,8 @@ def id_of(number, container=0):
 def journal(minutes, services=10, churned=5, surplus=()):
     """Yield the lines of a run that replaces ``churned`` services a minute. Those in ``surplus`` get one too many."""
 
-    def line(at, event, phase="hold", /, **fields):
-        return json.dumps({"t": ZERO + at, "phase": phase, "event": event, **fields}) + "\n"
+    def line(second, event, phase="hold", **fields):
+        return json.dumps({"t": ZERO + second, "phase": phase, "event": event, **fields}) + "\n"
 
     def containers(number):
         return [id_of(number, index + 1) for index in range(REPLICAS + (number in surplus))]
@@ -53,7 +53,7 @@ def journal(minutes, services=10, churned=5, surplus=()):
     yield line(20, "phase-ended", "create", step="create", result={"measurements": {"services": services}})
     yield line(30, "phase-begins", step="hold", options=options)
     for at in range(60, 60 * minutes + 1, 60):
-        gone, new = [live.popleft() for _ in range(churned)], [*itertools.islice(numbers, churned)]
+        gone, new = [live.popleft() for _number in range(churned)], [*itertools.islice(numbers, churned)]
         live += new
         yield line(at, "churn", services=[*map(name_of, gone)])
         yield line(at, "delete", ids=[*map(id_of, gone)])

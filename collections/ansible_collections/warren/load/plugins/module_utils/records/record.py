@@ -75,7 +75,7 @@ class _Field:
         if record is None:
             return self
         stored = record.get(self._key)
-        if type(stored) is self._text:
+        if type(stored) is self._text:  # pylint: disable=unidiomatic-typecheck  # _text is None for other fields
             return stored
         shape = self._shape
         if stored is None:

@@ -26,7 +26,7 @@ TEXTS = ("", "fine", "1.5", "é", 'a "b", c', "token:\n  abc123", "said correct 
 def test_blocks_are_masked_like_the_whole_file(tmp_path, monkeypatch, name, seed):
     rng = random.Random(seed)
     monkeypatch.setattr(stored_files, "BLOCK_BYTES", rng.randint(1, 60))
-    rows = [["a", "b"], ["fine", ""], *(rng.choices(TEXTS, k=2) for _ in range(20))]
+    rows = [["a", "b"], ["fine", ""], *(rng.choices(TEXTS, k=2) for _row in range(20))]
     lines = [json.dumps({"error": row}) if "journal" in name else ",".join(map(format_cell, row)) for row in rows]
     lines.insert(rng.randint(2, 22), rng.choice(['"stray', 'st"ray', "correct_horse,token"]))
     content = "\n".join([*lines, "cut off token=abc"]).encode()
