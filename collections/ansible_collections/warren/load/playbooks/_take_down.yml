@@ -23,6 +23,12 @@
       {{ take_down_run | default(false) and lookup('warren.load.cluster').keep
          and lookup('warren.load._run', 'planned') }}
   tasks:
+    # With a `when` on the import instead, each host would fork for each task only to skip it.
+    - &skip_other_kind
+      name: Skip the other kind of cluster
+      ansible.builtin.meta: end_host
+      when: take_down_if_sandbox is defined and take_down_if_sandbox != lookup('warren.load.cluster').sandbox
+
     - name: Skip hollow workers that are still needed
       ansible.builtin.meta: end_host
       when: >-
@@ -53,6 +59,8 @@
   tags: [take_down]
   vars: *stays
   tasks:
+    - *skip_other_kind
+
     - name: Skip workers that are still needed
       ansible.builtin.meta: end_host
       when: >-
@@ -108,6 +116,8 @@
   tags: [take_down]
   vars: *stays
   tasks:
+    - *skip_other_kind
+
     - name: Skip managers that are still needed
       ansible.builtin.meta: end_host
       when: >-
@@ -141,6 +151,8 @@
   tags: [take_down]
   vars: *stays
   tasks:
+    - *skip_other_kind
+
     - name: Remove the firewall, and remember errors
       when: not take_down_in_use and take_down_trouble is not defined
       block:
@@ -155,6 +167,8 @@
   tags: [take_down]
   vars: *stays
   tasks:
+    - *skip_other_kind
+
     - name: Remove the hosts of the sandbox, and remember errors
       when: lookup('warren.load._run', 'sandbox_hosts_unused')
       block:

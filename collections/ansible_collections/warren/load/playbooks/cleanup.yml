@@ -77,8 +77,7 @@
 # Stopping a run's own sandbox removes its services too, which is faster than deleting them.
 - name: Stop the sandbox nodes that earlier runs started
   ansible.builtin.import_playbook: _take_down.yml
-  vars: {take_down_left: true}
-  when: lookup('warren.load.cluster').sandbox
+  vars: {take_down_left: true, take_down_if_sandbox: true}
 
 - name: Clean the cluster
   hosts: generators[0]
@@ -151,8 +150,7 @@
 # On other hosts, stop the nodes last: only the managers can tell which containers belong to a run.
 - name: Stop the nodes that earlier runs started
   ansible.builtin.import_playbook: _take_down.yml
-  vars: {take_down_left: true}
-  when: not lookup('warren.load.cluster').sandbox
+  vars: {take_down_left: true, take_down_if_sandbox: false}
 
 - name: Report the state of the cluster
   hosts: *all_hosts
