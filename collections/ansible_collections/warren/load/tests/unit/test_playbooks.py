@@ -9,7 +9,6 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import jinja2
 import pytest
 
 from ansible_collections.warren.load.plugins.lookup._run import VALUES
@@ -56,10 +55,10 @@ def test_a_name_says_what_a_task_does() -> None:
 def test_cleanup_stops_managers_outside_the_sandbox_only_after_its_last_call(sandbox: bool, order: list[str]) -> None:
     ran = []
     for play in read_yaml(PLAYBOOKS / "cleanup.yml"):
-        condition = jinja2.Environment(autoescape=True).compile_expression(play.get("when", "true"))
-        if condition(lookup={"warren.load.cluster": {"sandbox": sandbox}}.get):
+        if play.get("vars", {}).get("take_down_if_sandbox", sandbox) == sandbox:
             ran += re.findall(r"\b_?(take_down(?=\.yml)|remove_services|find_owners)\b", str(play))
     assert ran == order
+    assert all("take_down_if_sandbox" in play["tasks"][0]["when"] for play in read_yaml(PLAYBOOKS / "_take_down.yml"))
 
 
 def stages(entries):
