@@ -14,6 +14,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from ...module_utils.node.system.process_table import can_signal
 from ...module_utils.text import untrusted
 
 if t.TYPE_CHECKING:
@@ -63,7 +64,7 @@ def poll_here(work_dir: str, results_file: str, pid: int | None) -> Poll:
     with contextlib.suppress(OSError):
         Path(work_dir, "lease").touch()
     status = _head(f"{work_dir}/status.json", MAX_STATUS_BYTES)
-    return _poll_of(status, _head(results_file, untrusted.MAX_REPLY_BYTES).strip(), _is_alive(pid) if pid else None)
+    return _poll_of(status, _head(results_file, untrusted.MAX_REPLY_BYTES).strip(), can_signal(pid) if pid else None)
 
 
 def pause_here(seconds: float, results_file: str) -> None:
@@ -94,14 +95,6 @@ def _inode(path: str) -> int | None:
         return os.stat(path).st_ino
     except OSError:
         return None
-
-
-def _is_alive(pid: int) -> bool:
-    try:
-        os.kill(pid, 0)
-    except OSError:
-        return False
-    return True
 
 
 def _parse_json_object(text: str) -> dict[str, object]:

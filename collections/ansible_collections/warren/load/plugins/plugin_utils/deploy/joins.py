@@ -21,6 +21,7 @@ from pathlib import Path
 
 from ansible import constants
 
+from ...module_utils.node.system.process_table import can_signal
 from ...module_utils.text.units import pluralize, quantity
 
 QUICK, SLOW = 3.0, 6.0  # seconds for a join
@@ -78,7 +79,7 @@ class Joins:
     def _wait_for_room(self) -> None:
         while True:
             with self._progress() as progress:
-                progress["running"] = [pid for pid in progress["running"] if _is_alive(pid)]
+                progress["running"] = [pid for pid in progress["running"] if can_signal(pid)]
                 if len(progress["running"]) < progress["window"]:
                     progress["running"].append(os.getpid())
                     return
@@ -109,11 +110,3 @@ class Joins:
             if (text := json.dumps(progress)) != stored_text:
                 file.truncate(0)
                 file.write(text)
-
-
-def _is_alive(pid: int) -> bool:
-    try:
-        os.kill(pid, 0)
-    except OSError:
-        return False
-    return True

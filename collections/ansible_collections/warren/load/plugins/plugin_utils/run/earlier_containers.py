@@ -5,7 +5,6 @@
 
 import contextlib
 import gzip
-import zlib
 from collections import defaultdict
 from collections.abc import Iterator
 from pathlib import Path
@@ -17,11 +16,12 @@ from ...module_utils.records.shapes import load
 from ...module_utils.records.step import Returned
 from ...module_utils.records.unreadable import Unreadable
 from ...module_utils.text import untrusted
+from ..results.stored_files import READ_ERRORS
 from .run import Run
 from .stage_host import StageHost
 from .state import Lifetime, Result
 
-UNREADABLE = (OSError, EOFError, ValueError, zlib.error)
+UNREADABLE = (*READ_ERRORS, ValueError)
 
 
 def _copy(run: Run) -> Path:

@@ -111,6 +111,15 @@ def is_running(pid: int, start: str, boot: str = "") -> bool:
     return start_time(pid) == start and boot in ("", boot_id())
 
 
+def can_signal(pid: int) -> bool:
+    """Return whether a process with this pid exists, and this user may signal it."""
+    try:
+        os.kill(pid, 0)
+    except OSError:
+        return False
+    return True
+
+
 def is_hidden(pid: int) -> bool:
     """Return whether a process with this pid exists, but is hidden from us by /proc's hidepid mount option."""
     if pid <= 0 or not has_proc() or _stat_fields(pid) is not None:
