@@ -66,7 +66,9 @@
       when: >-
         take_down_in_use or worker_cluster.endpoint != ''
         or take_down_run | default(false) and (not (worker_started or lookup('warren.load._run', 'worker_failed_to_start')) or take_down_stays)
-        or take_down_left | default(false) and (hostvars[worker_cluster.generator].load_lock.note is not defined or not take_down_finds_ours)
+        or take_down_left | default(false)
+           and (hostvars[worker_cluster.generator].load_lock.note is not defined or not take_down_finds_ours
+                or lookup('warren.load._run', 'has_lasting_worker'))
 
     # Real and hollow workers have their pid files in the same place.
     - name: Stop the worker, and remember errors

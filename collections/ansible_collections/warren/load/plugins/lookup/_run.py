@@ -59,6 +59,7 @@ VALUES: dict[str, Callable[[Run], object]] = {
     "samplers": lambda run: run.settings["samplers"],
     "profilers": lambda run: run.settings["profilers"],
     "runtimes": watch.runtimes_to_clean,
+    "faults_to_undo": watch.faults_to_undo,
     "profilers_to_signal": watch.profilers_to_signal,
     "companions": steps.companions,
     "helpers": steps.helper_hosts,
@@ -80,6 +81,7 @@ VALUES: dict[str, Callable[[Run], object]] = {
     "claimed_by_another": lambda run: "claims" in run.state.preflight,
     "cluster_is_down": stopped_nodes.cluster_is_down,
     "has_node_of_a_run": stopped_nodes.has_node_of_a_run,
+    "has_lasting_worker": stopped_nodes.has_lasting_worker,
     "node_removal": stopped_nodes.removal_arguments,
     "planned": lambda run: run.state.plan is not None,
     # Lookups used by the tasks that restrict the managers' ports.

@@ -75,6 +75,10 @@ options:
     description: Private to the collection. Whether to return what tells to which cluster each process belongs.
     type: bool
     default: false
+  _look_for:
+    description: Private to the collection. Paths of which those that exist are returned as C(_found).
+    type: list
+    elements: path
 attributes:
   action:
     description: Has an action plugin that compares the host's clock with the controller's.
@@ -163,6 +167,7 @@ clock:
 """
 
 import hashlib
+import os
 import re
 import socket
 import time
@@ -184,6 +189,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "path": {"type": "path", "required": True},
     "_cluster": {"type": "list", "elements": "str"},
     "_membership": {"type": "bool", "default": False},
+    "_look_for": {"type": "list", "elements": "path"},
     "processes": {
         "type": "list",
         "elements": "dict",
@@ -282,6 +288,7 @@ def main() -> None:
         "unavailable": [*unavailable, *unidentified],
         "containerd_running": params["kind"] == "worker" and containerd.is_listening(containerd_socket),
         **({"_runtimes": sockets} if sockets else {}),
+        **({"_found": list(filter(os.path.lexists, params["_look_for"]))} if params["_look_for"] else {}),
     }
     module.exit_json(changed=False, **untrusted.clean(report), clock=[began, time.time()])
 

@@ -92,6 +92,7 @@ class HostReport(TypedDict, total=False):
     absent: dict[str, str]
     unavailable: list[str]
     _runtimes: Runtimes
+    _found: list[str]
     name: str
     unreachable: bool
     msg: str

@@ -12,11 +12,12 @@ import posixpath
 import time
 import typing as t
 from collections.abc import Sequence
+from pathlib import PurePosixPath
 
 from ....module_utils.api.images import fingerprint
 from ....module_utils.api.known_defects import FORGOTTEN_CONTAINERS
 from ....module_utils.api.timers import RECONCILER_TICK
-from ....module_utils.records.host_report import HostReport
+from ....module_utils.records.host_report import HostReport, ProcessFacts, runs_containers
 from ....module_utils.records.measurements.services import CleanupResult
 from ....module_utils.records.shapes import Damaged, load
 from ...phases import phase_of
@@ -53,7 +54,19 @@ def find_nodes(run: Run, host: StageHost) -> None:
     """Record which nodes run on this host, for cleanup.yml."""
     is_own_manager = run.settings["ours"] and not run.settings["sandbox"] and run.host in run.settings["manager_hosts"]
     if (run.looks_for_nodes or is_own_manager) and run.host in run.hosts_to_inspect:
-        run.state.inspected[run.host] = host_info(run, host, everything=run.looks_for_nodes)
+        folders = _fault_folders(run)
+        run.state.inspected[run.host] = host_info(run, host, everything=run.looks_for_nodes, look_for=folders)
+
+
+def _fault_folders(run: Run) -> list[str]:
+    """Return where faults on this host leave their records. There is one such folder at most."""
+    samplers = (sampler for sampler in run.settings["samplers"] if sampler["host"] == run.host)
+    return [f"{PurePosixPath(sampler['dir']).parents[1]}/faults" for sampler in samplers]
+
+
+def faults_to_undo(run: Run) -> list[str]:
+    """Return this host's folder of faults, unless find_nodes() has seen that it has none."""
+    return run.state.inspected.get(run.host, {}).get("_found", _fault_folders(run))
 
 
 def runtimes_to_clean(run: Run) -> dict[str, Runtime]:
@@ -67,10 +80,15 @@ def runtimes_to_clean(run: Run) -> dict[str, Runtime]:
         report = run.state.inspected.get(name)
         if not report or ("_runtimes" in report and report["_runtimes"]["usable"]):
             return False
-        return {process.get("labels", {}).get("role") for process in report.get("processes", ())} == {"hollow-worker"}
+        workers = [process for process in report.get("processes", ()) if not _only_manages(process)]
+        return {process.get("labels", {}).get("role") for process in workers} == {"hollow-worker"}
 
     runtimes = {} if run.settings["endpoint"] else run.nodes.runtimes | run.nodes.abandoned
     return {name: runtime for name, runtime in runtimes.items() if not needs_no_containerd(name)}
+
+
+def _only_manages(process: ProcessFacts) -> bool:
+    return process["kind"] == "manager" and not runs_containers(process)
 
 
 def stop_watching(run: Run, host: StageHost) -> Result:
@@ -113,7 +131,12 @@ def hosts_to_inspect(run: Run) -> list[str]:
 
 
 def host_info(
-    run: Run, host: StageHost, others: Sequence[MonitoredProcess] = (), *, everything: bool = False
+    run: Run,
+    host: StageHost,
+    others: Sequence[MonitoredProcess] = (),
+    *,
+    everything: bool = False,
+    look_for: Sequence[str] = (),
 ) -> HostReport:
     """Return this host's result of module host_info, for the expected processes and ``others``.
 
@@ -122,6 +145,7 @@ def host_info(
     api_addresses = [manager["api_address"] for manager in run.settings["managers"]] if everything else None
     arguments: dict[str, object] = {
         "_cluster": api_addresses,
+        "_look_for": list(look_for) or None,
         "name": run.host,
         "kind": run.host_kind,
         "path": run.settings["dir"],

@@ -13,6 +13,7 @@ from ....module_utils.records.run_names import run_id_of_node
 from ..run import Run, is_for_run
 from ..state import Result
 
+WORKER_ROLES = ("worker", "hollow-worker")  # as the labels of a pid file name them
 SILENT_HEARTBEATS = 3  # a hollow node that misses this many heartbeats has no process any more
 
 
@@ -35,6 +36,13 @@ def has_node_of_a_run(run: Run) -> bool:
     """Return whether a cleanup has found a node on this host that a run started for itself."""
     processes = run.state.inspected.get(run.host, {}).get("processes", ())
     return any((process.get("labels") or {}).get("run") == "yes" for process in processes)
+
+
+def has_lasting_worker(run: Run) -> bool:
+    """Return whether a cleanup has found this host's worker running, with a pid file that ties it to no run."""
+    processes = run.state.inspected.get(run.host, {}).get("processes", ())
+    labels = [process["labels"] for process in processes if process["labels"].get("role") in WORKER_ROLES]
+    return bool(labels) and all(label.get("run") != "yes" for label in labels)
 
 
 def removal_arguments(run: Run) -> Result:

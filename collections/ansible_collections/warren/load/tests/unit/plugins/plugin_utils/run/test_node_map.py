@@ -67,6 +67,21 @@ def test_a_cleanup_expects_no_containerd_beside_a_hollow_worker(inspected, role,
     assert list(watch.runtimes_to_clean(run)) == cleaned
 
 
+def test_a_manager_beside_a_hollow_worker_needs_no_containerd_either(inspected):
+    nodes = process(HAND, "manager", "alpha", ""), process(HAND, "worker", "beta", labels={"role": "hollow-worker"})
+    assert list(watch.runtimes_to_clean(inspected(report(HAND, *nodes, usable=False)).run())) == []
+
+
+@pytest.mark.parametrize(("answer", "undoes"), [({"_found": []}, False), ({"unreachable": True}, True)])
+def test_a_cleanup_passes_over_the_faults_only_where_it_saw_none(inspected, answer, undoes):
+    tasks = inspected(report(HAND, WORKER))
+    tasks.host.answers["host_info"] = report(HAND, WORKER) | answer
+    tasks("find_nodes", inventory_hostname=HAND)
+    (folder,) = tasks.host.called("host_info")[-1]["_look_for"]
+    assert folder.endswith("/faults")
+    assert watch.faults_to_undo(tasks.run(inventory_hostname=HAND)) == [folder] * undoes
+
+
 def test_a_cleanup_searches_a_containerd_that_answers_beside_a_hollow_worker(inspected):
     run = inspected(report(HAND, process(HAND, "worker", "beta", labels={"role": "hollow-worker"}))).run()
     assert list(watch.runtimes_to_clean(run)) == [HAND]

@@ -37,3 +37,19 @@ def test_the_nodes_of_a_run_are_known_by_their_label(run, labels, expected):
     cleanup = run(STEPS)
     cleanup.state.inspected["localhost"] = {"processes": [{"kind": "manager", "labels": labels}]}
     assert stopped_nodes.has_node_of_a_run(cleanup) is expected
+
+
+@pytest.mark.parametrize(
+    ("labels", "lasts"),
+    [
+        ({"role": "worker", "run": ""}, True),
+        ({"role": "hollow-worker"}, True),
+        ({"role": "worker", "run": "yes"}, False),
+        ({"role": "manager", "run": ""}, False),  # a run's worker has died beside it, and has left its files
+        ({}, False),
+    ],
+)
+def test_a_cleanup_passes_over_a_worker_that_no_run_started(run, labels, lasts):
+    cleanup = run(STEPS)
+    cleanup.state.inspected["localhost"] = {"processes": [{"kind": "worker", "labels": labels}]}
+    assert stopped_nodes.has_lasting_worker(cleanup) is lasts
