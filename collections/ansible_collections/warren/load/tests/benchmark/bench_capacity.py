@@ -19,6 +19,13 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
+from ansible_collections.warren.load.plugins.module_utils.generator.capacity.answer import (
+    add_conclusions,
+    following_size,
+    why_hopeless,
+)
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.capacity import CapacityResult
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.tests.support.searches import CLOCK_FACTOR, FAST_SCHEDULER, search
 from ansible_collections.warren.load.tests.support.worlds import World, simulator
 
@@ -37,11 +44,23 @@ LIMITS = (
 )
 
 
-def found(*flags: str, **options: t.Any) -> dict[str, t.Any]:
+def on_new_cluster(*flags: str, **options: t.Any) -> CapacityResult:
     program = simulator(Dialect.TASKS, CLOCK_FACTOR, *flags)
+    options |= {"services": SERVICES, "budget": 300, "changes": CHANGES, "_stop_at_failure": True}
     with World(program, 1) as world, world.fleet(2) as fleet, tempfile.TemporaryDirectory() as folder:
         fleet.wait_registered()
-        return search(world, fleet, Path(folder), services=SERVICES, budget=300, changes=CHANGES, **options)
+        return load(CapacityResult, search(world, fleet, Path(folder), **options))
+
+
+def found(*flags: str, **options: t.Any) -> CapacityResult:
+    """Search as capacity.yml does in the sandbox: after the first failure, each size gets a new cluster."""
+    whole = on_new_cluster(*flags, **options)
+    while not whole.ended and (size := following_size(whole)):
+        (row,) = on_new_cluster(*flags, **options | {"start": size, "max_size": size}).sizes
+        row.new_cluster = True
+        whole.sizes = [*whole.sizes, row]
+        whole.ended = why_hopeless(whole.sizes)
+    return add_conclusions(whole)
 
 
 def hidden_limit(seed: int) -> bool:
