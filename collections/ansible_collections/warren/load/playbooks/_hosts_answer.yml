@@ -9,7 +9,7 @@
   tasks:
     - name: Skip hosts without SSH
       ansible.builtin.meta: end_host
-      when: ansible_check_mode or ansible_connection | default('ssh') != 'ssh'
+      when: ansible_check_mode or lookup('warren.load._connection').plugin != 'ssh'
 
     - name: Wait for SSH
       ansible.builtin.wait_for_connection:

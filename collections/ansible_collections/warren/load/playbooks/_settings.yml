@@ -17,7 +17,7 @@
     - name: Complete the inventory
       ansible.builtin.include_tasks: tasks/add_hosts.yml
       when: >-
-        groups['generators'] | default([]) | length == 0 or hostvars[settings_generator].ansible_become | default(false) | bool
+        groups['generators'] | default([]) | length == 0 or lookup('warren.load._connection', settings_generator).becomes
         or lookup('warren.load._run', 'sandbox_hosts') | length > 0
 
     - name: Check the settings of the cluster

@@ -1,5 +1,5 @@
 ---
-# Regenerates the reports of a run: -e run=<run id>, latest or a path.
+# Regenerates the reports of a run, scorecard or comparison: -e run=<id>, latest or a path.
 # No cluster is needed, but reporting on a killed run needs access to that run's generator.
 - name: Check the inventory
   ansible.builtin.import_playbook: _inventory.yml
@@ -25,10 +25,14 @@
       register: report_made
       # The generator is contacted only to fetch the data that a killed run left there.
       delegate_to: "{{ report_generator }}"
-      connection: "{{ 'local' if report_generator == 'localhost' else 'ssh' }}"
+      connection: "{{ report_connection.plugin if groups['generators'] | default([]) else 'local' }}"
       vars:
         report_generator: "{{ groups['generators'] | default(['localhost'], true) | first }}"
-        ansible_become: "{{ hostvars[report_generator].ansible_become | default(false) }}"
+        report_connection: "{{ lookup('warren.load._connection', report_generator) }}"
+        # As in a run, a local generator becomes root only if it is also one of the cluster's hosts.
+        ansible_become: >-
+          {{ report_connection.becomes and groups['generators'] | default([]) | length > 0
+             and (report_connection.plugin != 'local' or report_generator in groups['managers'] | default([]) + groups['workers'] | default([])) }}
       changed_when: false
 
     - name: Check the verdict

@@ -31,15 +31,15 @@
   changed_when: false
   when: groups['generators'] | default([]) | length == 0
 
-# A group's ansible_become is meant for the cluster's hosts. The generator never needs root.
+# A `become` for all hosts is meant for the cluster's hosts. The generator never needs root.
 - name: Keep a local generator from becoming root
   ansible.builtin.add_host:
     name: "{{ settings_generator }}"
     ansible_become: false
   changed_when: false
   when:
-    - hostvars[settings_generator].ansible_connection | default('') == 'local'
-    - hostvars[settings_generator].ansible_become | default(false) | bool
+    - lookup('warren.load._connection', settings_generator).plugin == 'local'
+    - lookup('warren.load._connection', settings_generator).becomes
     - settings_generator not in groups['managers'] | default([]) + groups['workers'] | default([])
 
 - name: Add the namespace hosts of a sandbox with real workers

@@ -12,8 +12,8 @@ from pathlib import Path
 from ..module_utils.node.state.state_folder import StateFolderError
 from ..plugin_utils.actions.delivery import DeliveringAction
 from ..plugin_utils.ansible_glue import shell
+from ..plugin_utils.ansible_glue.connections import LOCAL, NETNS
 from ..plugin_utils.deploy import wheels
-from ..plugin_utils.settings.cluster.inventory import NETNS_CONNECTION
 
 SPEC: dict[str, dict[str, object]] = {
     "requirements": {"type": "list", "elements": "str", "required": True},
@@ -33,7 +33,7 @@ class ActionModule(DeliveringAction):
         """
         options = self.validate_argument_spec(SPEC)[1]
         requirements = options["requirements"]
-        on_controller = getattr(self._connection, "transport", "") in ("local", NETNS_CONNECTION)
+        on_controller = getattr(self._connection, "transport", "") in (LOCAL, NETNS)
         uses_own_python = on_controller and not options["python"]
         if uses_own_python and wheels.are_installed(requirements):
             return {"changed": False, "python": sys.executable}

@@ -19,7 +19,7 @@ options:
 from ansible.plugins.lookup import LookupBase
 
 from ..plugin_utils.ansible_glue import ansible_compat
-from ..plugin_utils.ansible_glue.variables import Variables, generator_of, magic_variables
+from ..plugin_utils.ansible_glue.variables import Variables, controller_of, generator_of, magic_variables
 
 MARKER = "_load_added"
 
@@ -32,7 +32,7 @@ class LookupModule(LookupBase):
         self.set_options(direct=kwargs)
         if self.get_option("among") is not None:
             return list(self.get_option("among"))
-        hosts = list(dict.fromkeys([generator_of(magic), "localhost", *magic["groups"].get("managers", ())]))
+        hosts = list(dict.fromkeys([generator_of(magic), controller_of(magic), *magic["groups"].get("managers", ())]))
         # While `hosts` is a template, this is all of the inventory that the limit includes.
         included = magic.get("ansible_play_hosts_all", [])
         if "localhost" in magic.get("ansible_limit", "localhost") or not set(hosts).isdisjoint(included):

@@ -32,7 +32,6 @@ from ansible.utils.display import Display
 from ...module_utils.node.netns.resources import PRIVATE_FOLDERS
 from ..paths import COLLECTION
 from . import bytecode
-from .variables import Variables
 
 if t.TYPE_CHECKING:
     from ansible import playbook as playbooks
@@ -45,6 +44,8 @@ if t.TYPE_CHECKING:
     from ansible.playbook import task as tasks
     from ansible.plugins.callback import CallbackBase
     from ansible.vars.hostvars import HostVars
+
+Variables = Mapping[str, object]
 
 # For annotations only: these are never evaluated, and cannot be called or given to isinstance().
 type AggregateStats = stats.AggregateStats
@@ -316,6 +317,14 @@ def set_facts_of(hostvars: Mapping[str, Variables], host: str) -> Variables:
         return hostvars.get(host, {})
     with needed_to("read the variables of hosts"):
         return t.cast("HostVars", hostvars)._variable_manager._nonpersistent_fact_cache.get(host, {})
+
+
+def controller_name(hostvars: Mapping[str, Variables]) -> str:
+    """Return the name of the host that `localhost` stands for. An inventory or a play may call it 127.0.0.1 or ::1."""
+    if isinstance(hostvars, dict):
+        return "localhost"
+    with needed_to("find the controller in the inventory"):
+        return str(t.cast("HostVars", hostvars)._inventory.get_host("localhost").name)
 
 
 def exempt_from_limit(hostvars: Mapping[str, Variables], marker: str) -> None:

@@ -8,7 +8,9 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Mapping
 
-Variables = Mapping[str, object]
+from . import ansible_compat
+
+Variables = ansible_compat.Variables
 CLUSTER_GROUPS = ("generators", "managers", "workers", "hollow_workers")
 COMPANIONS, SHARERS, STANDBY = "warren_load_companions", "warren_load_sharers", "warren_load_standby"  # groups
 EVALUATED = "_load_evaluated"  # the variable in which every playbook registers the result of the action `_evaluate`
@@ -39,9 +41,16 @@ def inventory_sources(variables: Variables | None) -> list[str]:
     return [str(source) for source in magic_variables(variables).get("ansible_inventory_sources") or []]
 
 
+def controller_of(variables: Variables) -> str:
+    """Return the host on which the plays for `localhost` run."""
+    return ansible_compat.controller_name(magic_variables(variables).get("hostvars") or {})
+
+
 def generator_of(variables: Variables) -> str:
     """Return the host whose variables have the settings of the whole cluster."""
-    return next(iter(magic_variables(variables).get("groups", {}).get("generators", ())), "localhost")
+    return next(iter(magic_variables(variables).get("groups", {}).get("generators", ())), "") or controller_of(
+        variables
+    )
 
 
 def represented_host(variables: Variables) -> str:
@@ -49,11 +58,13 @@ def represented_host(variables: Variables) -> str:
     magic = magic_variables(variables)
     if COMPANIONS in magic.get("group_names", ()):
         return generator_of(variables)
-    return "localhost" if STANDBY in magic.get("group_names", ()) else magic.get("inventory_hostname", "localhost")
+    if STANDBY in magic.get("group_names", ()):
+        return controller_of(variables)
+    return magic.get("inventory_hostname") or controller_of(variables)
 
 
 def hosts_in_use(variables: Variables) -> list[str]:
     """Return the generator, the controller and the cluster's hosts. We leave all other hosts alone."""
     groups = magic_variables(variables).get("groups", {})
     members = (host for group in CLUSTER_GROUPS for host in groups.get(group, ()))
-    return list(dict.fromkeys([generator_of(variables), "localhost", *members]))
+    return list(dict.fromkeys([generator_of(variables), controller_of(variables), *members]))

@@ -19,7 +19,8 @@ from ...module_utils.node.faults.fault_kinds import POWER_LOSS
 from ...module_utils.node.inspection.host import usable_cpus
 from ...module_utils.node.processes import identity
 from ...module_utils.node.state import state_folder
-from ..ansible_glue.ansible_compat import DataLoader, load_extra_vars, raw_host_vars, unless_omitted
+from ..ansible_glue import connections
+from ..ansible_glue.ansible_compat import DataLoader, load_extra_vars, raw_host_vars
 from ..ansible_glue.command_line import FROM_PARENT
 from ..ansible_glue.variables import Variables, magic_variables
 from ..deploy import libraries
@@ -38,10 +39,7 @@ from . import ssh_aliases
 # No task changes these inventory variables, so they can be cached.
 # Caching matters: fetching a host's variables takes 2 ms, and every host reads those of every other host.
 CONSTANT_VARIABLES = (
-    "ansible_connection",
-    "ansible_host",
-    "ansible_port",
-    "ansible_user",
+    *connections.VARIABLES,
     "lima_owner",
     SANDBOX_RANGE,
     "warren_load_api_address",
@@ -150,7 +148,11 @@ def _forget_changed_hosts(_count: int) -> None:
 
 
 def derive(
-    variables: Variables, templar: Templar, loader: DataLoader, changes: Mapping[str, object] | None = None
+    variables: Variables,
+    templar: Templar,
+    loader: DataLoader,
+    changes: Mapping[str, object] | None = None,
+    found_hollow: tuple[str, ...] = (),
 ) -> Settings:
     """Compute the result of the `cluster` lookup. ``changes`` maps unprefixed setting names to override values."""
     # The host name is undefined while a play's `hosts` is templated.
@@ -166,7 +168,7 @@ def derive(
     surroundings = Surroundings(
         cpus=usable_cpus(),
         host=host,
-        local=unless_omitted(templar.template, variables.get("ansible_connection")) == "local"
+        local=connections.plugin_of(variables, templar.template) == connections.LOCAL
         or host not in magic_variables(variables)["groups"]["all"],
         groups=magic_variables(variables)["groups"],
         host_vars=HostVariables(host_vars, evaluation.Values.of(variables)),
@@ -177,6 +179,7 @@ def derive(
         root=state_folder.is_root(),
         is_base=bool(variables.get("_load_is_base")),
         cuts_power=cuts_power,
+        found_hollow=found_hollow,
         hybrid=scenario_path == str(scenario_files.HYBRID_PART),
         reproduces=scenario_files.defect_of(scenario_path),
         plans_load="services" in USED.get(templar.template(variables.get("settings_playbook", "")), ALL),

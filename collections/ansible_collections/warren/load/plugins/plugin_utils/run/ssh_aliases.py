@@ -14,6 +14,7 @@ from ansible import constants
 from ansible.errors import AnsibleError
 from ansible.plugins.loader import connection_loader
 
+from ..ansible_glue import connections
 from ..ansible_glue.variables import Variables
 
 TIMEOUT = 10.0
@@ -24,8 +25,7 @@ _RESOLVE = "import socket, sys; socket.getaddrinfo(sys.argv[1], None)"
 
 def real_name(name: str, host_variables: Variables) -> str:
     """Return the HostName to which Ansible's ssh connects for ``name``, unless this machine can resolve ``name``."""
-    connection = str(host_variables.get("ansible_connection") or constants.DEFAULT_TRANSPORT)
-    if connection.rpartition(".")[2] not in ("ssh", "smart"):
+    if connections.of(host_variables).plugin not in ("ssh", "smart"):
         return name
     try:
         ssh_variables = {

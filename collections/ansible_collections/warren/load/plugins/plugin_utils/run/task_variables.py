@@ -10,6 +10,7 @@ from collections.abc import Mapping
 
 from ansible.template import Templar
 
+from ..ansible_glue import connections
 from ..ansible_glue.ansible_compat import DataLoader, unless_omitted
 from ..ansible_glue.variables import hosts_in_use
 from ..settings.declarations import PREFIX
@@ -46,6 +47,10 @@ class Variables:
             return self._raw.get(name)
         hostvars = self._raw.get("hostvars", {})  # --syntax-check has none; its get() raises for an unknown host
         return hostvars[host].get(name) if host in hostvars else None
+
+    def is_local(self, host: str) -> bool:
+        """Return whether Ansible runs the tasks of ``host`` on the controller."""
+        return connections.plugin_of(self._raw["hostvars"][host]) == connections.LOCAL
 
     def hosts_in_use(self) -> list[str]:
         return hosts_in_use(self._raw)

@@ -19,7 +19,7 @@ from . import fault_plans, load_plan, power_loss
 from .cluster import access, folders, inventory, processes
 from .cluster.addresses import MANAGER_ADDRESS_SETTINGS
 from .cluster.folders import path_setting
-from .cluster.inventory import NETNS_CONNECTION, Surroundings
+from .cluster.inventory import Surroundings
 from .cluster.topology import WORDS, ClusterTopology
 from .declarations import HOST_CREATION, PER_HOST, SETTINGS, Setting
 from .declared import Declared
@@ -196,9 +196,7 @@ def _folders(cluster: ClusterTopology) -> PathSettings:
     controller = replace(surroundings, local=True)  # the controller's paths, whichever host runs the lookup
     state_dir, controller_state = folders.state_dir(public, surroundings), folders.state_dir(public, controller)
     controller_dir = folders.cluster_dir(public, controller, cluster.name)
-    sees_controller = (
-        surroundings.local or surroundings.variables_of(surroundings.host).get("ansible_connection") == NETNS_CONNECTION
-    )
+    sees_controller = surroundings.local or surroundings.is_namespace(surroundings.host)
     # Hollow workers in network namespaces use the generator's Python, but cannot see the generator's state folder.
     # Use the libraries in the controller's state folder on every host that can see the controller's files.
     libraries_dir = f"{controller_state if sees_controller else state_dir}/libraries"
@@ -248,7 +246,7 @@ def _connection(cluster: ClusterTopology) -> ApiSettings:
     if cluster.tls != "plaintext" and cluster.hosts:
         folder = cluster.dir_on(cluster.generator)
         # Keep the files in the controller's folder, so that hollow workers in other namespaces can read them.
-        if cluster.around.variables_of(cluster.generator).get("ansible_connection") == NETNS_CONNECTION:
+        if cluster.around.is_namespace(cluster.generator):
             folder = folders.cluster_dir(public, replace(cluster.around, local=True), cluster.name)
         if cluster.ours:  # it makes its own CA, whose certificate must not overwrite a file of the user
             ca_file = _sandbox_ca(cluster) if cluster.sandbox else f"{folder}/ca.crt"

@@ -24,11 +24,18 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.template import Templar, trust_as_template
 
 from ..ansible_glue import ansible_compat
-from ..ansible_glue.variables import EVALUATED, Variables, generator_of, magic_variables, represented_host
+from ..ansible_glue.variables import (
+    EVALUATED,
+    Variables,
+    controller_of,
+    generator_of,
+    magic_variables,
+    represented_host,
+)
 from .declarations import PER_HOST, PER_NODE, PREFIX, SHORT_NAMES
 from .values import EMPTY
 
-OF_SERIES = "_load_evaluated_by_series"  # in a run of a series, a fact of localhost
+OF_SERIES = "_load_evaluated_by_series"  # in a run of a series, a fact of the controller
 _WHOLE_CLUSTER = ""
 _SANDBOX = f"{PREFIX}sandbox"
 
@@ -48,7 +55,8 @@ class Values:
     def of(cls, variables: Variables) -> Values:
         """Return the newest values that the playbook has registered."""
         hostvars = magic_variables(variables).get("hostvars") or {}
-        facts = [ansible_compat.set_facts_of(hostvars, host) for host in ("localhost", generator_of(variables))]
+        hosts = (controller_of(variables), generator_of(variables))
+        facts = [ansible_compat.set_facts_of(hostvars, host) for host in hosts]
         results = [t.cast(_Result, scope.get(EVALUATED, {})) for scope in (variables, *facts)]
         newest = max(results, key=lambda result: result.get("time", 0))
         return cls(dict(newest["settings"])) if "settings" in newest else cls.of_series(variables)
@@ -56,7 +64,7 @@ class Values:
     @classmethod
     def of_series(cls, variables: Variables) -> Values:
         """Return the values with which a run begins: those of its series, if it has one."""
-        facts = ansible_compat.set_facts_of(magic_variables(variables).get("hostvars") or {}, "localhost")
+        facts = ansible_compat.set_facts_of(magic_variables(variables).get("hostvars") or {}, controller_of(variables))
         return cls(dict(t.cast(Mapping[str, object], facts.get(OF_SERIES, {}))))
 
     def as_result(self) -> _Result:

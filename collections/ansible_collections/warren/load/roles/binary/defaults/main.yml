@@ -5,4 +5,4 @@ binary_cluster: "{{ lookup('warren.load.cluster') }}"
 binary_folder: ""
 binary_pid_file: ""
 # If the hosts see the controller's files, they share one copy of the program, and only one host checks it.
-binary_in_place: "{{ ansible_connection | default('ssh') in ['local', 'warren.load._netns'] }}"
+binary_in_place: "{{ lookup('warren.load._connection').shares_kernel }}"

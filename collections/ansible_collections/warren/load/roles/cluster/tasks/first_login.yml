@@ -35,7 +35,7 @@
       vars:
         cluster_first_login_attempt:
           host: "{{ cluster_first_host }}"
-          user: "{{ hostvars[cluster_first_host].ansible_user | default('') }}"
+          user: "{{ lookup('warren.load._connection', cluster_first_host).user }}"
           error: "{{ cluster_first_login_result.msg }}"
           running: "{{ ['managers', 'workers', 'generators'] | select('in', groups) | map('extract', groups) | flatten | unique | length }}"
       when: cluster_first_login_result.msg | default('', true) | length > 0

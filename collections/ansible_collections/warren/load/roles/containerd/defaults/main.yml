@@ -3,7 +3,7 @@
 containerd_cluster: "{{ lookup('warren.load.cluster') }}"
 containerd_dir: "{{ containerd_cluster.worker_dir }}/containerd"
 # Whether the host is a network namespace, which sees the controller's files and needs no copies.
-containerd_here: "{{ ansible_connection | default('ssh') == 'warren.load._netns' }}"
+containerd_here: "{{ lookup('warren.load._connection').plugin == 'warren.load._netns' }}"
 containerd_files: "{{ role_path }}/files"
 containerd_registry: "{{ containerd_files if containerd_here else containerd_dir }}/image_registry.py"
 # The image registry imports this collection's modules from the simulator's archive.

@@ -28,7 +28,7 @@ _hollow_workers_host_pem: "{{ hollow_workers_cluster.worker_dir }}/{{ hollow_wor
 # Whether this host of the group hollow_workers needs its own copy of the program, the libraries and the CA certificate.
 hollow_workers_remote: >-
   {{ inventory_hostname in hollow_workers_cluster.fleet_hosts and inventory_hostname != hollow_workers_cluster.generator
-     and not (hollow_workers_here and hostvars[hollow_workers_cluster.generator].ansible_connection | default('ssh') == 'local') }}
+     and not (hollow_workers_here and lookup('warren.load._connection', hollow_workers_cluster.generator).plugin == 'local') }}
 hollow_workers_files: >-
   {{ {hollow_workers_dir ~ '/warren-simulator.pyz': lookup('warren.load._simulator')}
      | combine({hollow_workers_dir ~ '/ca.crt': hollow_workers_ca.content} if hollow_workers_ca.content is defined else {},
@@ -45,12 +45,12 @@ hollow_workers_identity: >-
 hollow_workers_first_manager: "{{ hostvars[hollow_workers_cluster.manager_hosts[0] | default('localhost')] | default({}) }}"
 # Each host of the group `workers` runs one hollow worker with the host's name and address.
 # hollow_workers_here is true if the host sees the generator's files, as a network namespace on the generator does.
-hollow_workers_here: "{{ ansible_connection | default('ssh') in ['local', 'warren.load._netns'] }}"
+hollow_workers_here: "{{ lookup('warren.load._connection').shares_kernel }}"
 hollow_workers_host_argv: >-
   {{ [hollow_workers_cluster.python if hollow_workers_here else generator_python | default('python3'),
       hollow_workers_host_program, 'hollow-workers', 'start',
       '--node-id', inventory_hostname,
-      '--address', lookup('warren.load._setting', 'node_address') | default(ansible_host | default(inventory_hostname), true),
+      '--address', lookup('warren.load._setting', 'node_address') or lookup('warren.load._connection').address or inventory_hostname,
       '--stats-file', hollow_workers_cluster.worker_dir ~ '/stats.json']
      + hollow_workers_ways
      + (['--ca-file', hollow_workers_host_ca] if hollow_workers_cluster.tls == 'tls' and hollow_workers_cluster.ca_file else [])

@@ -18,7 +18,7 @@
   when:
     - not ansible_check_mode
     - >-
-      hostvars[manager_cluster.generator].ansible_connection | default('') != 'local' or manager_cluster.ca_file is not file
+      lookup('warren.load._connection', manager_cluster.generator).plugin != 'local' or manager_cluster.ca_file is not file
       or lookup('ansible.builtin.file', manager_cluster.ca_file, rstrip=false) != manager_ca.content | b64decode
   block:
     - name: Create the folder for the CA certificate

@@ -34,4 +34,4 @@
     # A manager whose stop failed may still run.
     - ansible_play_hosts_all | map('extract', hostvars, 'manager_stop') | select('defined') | map(attribute='running', default=true) is not any
     - manager_cluster.client_cert_file | basename == manager_cluster['_issued_name']
-    - manager_cluster.client_cert_file is file or hostvars[manager_cluster.generator].ansible_connection | default('') not in ['local', 'warren.load._netns']
+    - manager_cluster.client_cert_file is file or not lookup('warren.load._connection', manager_cluster.generator).shares_kernel

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import os
+
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
@@ -57,7 +59,12 @@ def test_the_key_stays_while_a_manager_may_run(other, removed):
     assert removed is runs(
         "roles/manager/tasks/stopped.yml",
         "Remove the client",
-        manager_cluster={"manager_hosts": HOSTS[:1], "client_cert_file": "/k", "_issued_name": "k", "generator": "m1"},
+        manager_cluster={
+            "manager_hosts": HOSTS[:1],
+            "client_cert_file": __file__,
+            "_issued_name": os.path.basename(__file__),
+            "generator": "m1",
+        },
         inventory_hostname="m1",
         ansible_play_hosts_all=HOSTS,
         hostvars={"m1": stopped, "m2": {"manager_stop": other}, "m3": {}},

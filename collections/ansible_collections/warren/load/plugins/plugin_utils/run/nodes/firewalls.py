@@ -184,7 +184,7 @@ def remove(run: Run, host: StageHost) -> Result:
 
 def _remote(run: Run, hosts: list[str]) -> list[str]:
     """Return those of the hosts that the controller's own knock does not stand for."""
-    return [name for name in dict.fromkeys(hosts) if run.variables.of_host(name, "ansible_connection") != "local"]
+    return [name for name in dict.fromkeys(hosts) if not run.variables.is_local(name)]
 
 
 def _mark(run: Run, senders: str) -> list[int]:

@@ -8,8 +8,6 @@ from __future__ import annotations
 import ipaddress
 import typing as t
 
-from .inventory import NETNS_CONNECTION
-
 if t.TYPE_CHECKING:
     from ..values import Public
     from .topology import ClusterTopology
@@ -36,4 +34,4 @@ def exposed_managers(cluster: ClusterTopology) -> list[str]:
     if cluster.embedded or cluster.public.get("provider") in PRIVATE_PROVIDERS:
         return []
     hosts = cluster.around.groups.get("managers", [])
-    return [host for host in hosts if cluster.around.variables_of(host).get("ansible_connection") != NETNS_CONNECTION]
+    return [host for host in hosts if not cluster.around.is_namespace(host)]

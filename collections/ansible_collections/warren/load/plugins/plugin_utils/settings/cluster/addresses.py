@@ -88,7 +88,7 @@ def _node_address(surroundings: Surroundings, host: str) -> str:
     variables = surroundings.variables_of(host)
     if configured := variables.get("warren_load_node_address"):
         return str(configured)
-    name = str(variables.get("ansible_host") or host)
+    name = surroundings.connection_of(host).address or host
     generator = next(iter(surroundings.groups.get("generators", ())), "localhost")
     # Another generator may know a name that this machine does not, and a forwarded SSH port says nothing about the API.
     if _is_ip(name) or not is_controller(surroundings, generator):

@@ -15,7 +15,7 @@ from ...paths import caller_folder
 from ..declared import TextName
 from ..values import Public
 from . import former_state
-from .inventory import HOLLOW_GROUP, NETNS_CONNECTION, SANDBOX_RANGE, Surroundings, is_controller, login_of, machine_id
+from .inventory import HOLLOW_GROUP, SANDBOX_RANGE, Surroundings, is_controller, login_of
 
 # Matches the reserved names in the state folder, which a cluster's folder must not use.
 RESERVED_NAMES = re.compile(r"host|libraries|packed|programs|known_hosts|lima-.*")
@@ -52,7 +52,7 @@ def cluster_dir(public: Public, surroundings: Surroundings, cluster: str) -> str
         default_moved = current == f"{state_folder.ROOT_STATE_DIR}/{cluster}"
         return former if default_moved and surroundings.stays(former, current) else current
     host_vars = surroundings.variables_of(surroundings.host)
-    if host_vars.get("ansible_connection") == NETNS_CONNECTION:
+    if surroundings.is_namespace(surroundings.host):
         network_dir = f"{public.get('netns_directory')}/{public.get('netns_name')}"
         keeps_former = surroundings.is_folder(f"{network_dir}/hosts/{surroundings.host}{former_state.HOST_STATE_DIR}")
     else:
@@ -67,18 +67,19 @@ def state_dir(public: Public, surroundings: Surroundings) -> str:
     if not surroundings.local and host_vars.get(SANDBOX_RANGE):
         return state_folder.NAMESPACE_STATE_DIR  # this folder goes with the host, so that nothing is left
     if configured_path and not surroundings.local:
-        if configured_path.partition("/")[0] == "~" and host_vars.get("ansible_connection") != NETNS_CONNECTION:
+        if configured_path.partition("/")[0] == "~" and not surroundings.is_namespace(surroundings.host):
             # Fall back to /root, because the `_login` module reports no home directory when the login user is root.
             configured_path = str(login_of(host_vars).get("home") or "/root") + configured_path[1:]
         # Use one subfolder per machine, because network namespaces and NFS hosts share the folder.
         # The subfolder's name must have no colons, because colons separate the entries of PYTHONPATH.
-        subfolder = machine_id(host_vars, surroundings.host).replace(":", "-")
-        return f"{absolute_path(surroundings, configured_path)}/{subfolder}"
+        # Running clusters are found by that name, so it stays the same whichever options SSH gets from elsewhere.
+        subfolder = f"{host_vars.get('ansible_host') or surroundings.host}-{host_vars.get('ansible_port') or 22}"
+        return f"{absolute_path(surroundings, configured_path)}/{subfolder.replace(':', '-')}"
     if configured_path:
         return absolute_path(surroundings, configured_path)
-    if not surroundings.local and host_vars.get("ansible_connection") == NETNS_CONNECTION:
+    if not surroundings.local and surroundings.is_namespace(surroundings.host):
         return state_folder.NAMESPACE_STATE_DIR
-    if not surroundings.local and host_vars.get("ansible_user") == "root":
+    if not surroundings.local and surroundings.connection_of(surroundings.host).user == "root":
         return state_folder.ROOT_STATE_DIR
     if not surroundings.local:
         return str(login_of(host_vars).get("state_dir") or state_folder.ROOT_STATE_DIR)

@@ -10,11 +10,11 @@ import re
 import typing as t
 from dataclasses import dataclass, field
 
+from ...ansible_glue import connections
 from ...ansible_glue.variables import Variables
 from ..model import ExistingNetwork, RunningNode
 from .become_advice import remedy_for
 
-NETNS_CONNECTION = "warren.load._netns"  # the connection plugin for network namespaces
 SANDBOX_RANGE = "cluster_sandbox_range"  # the variable that marks the namespace hosts of the sandbox
 HOLLOW_GROUP = "hollow_workers"  # the inventory group of the hosts that run hollow workers
 LOOPBACK = re.compile(r"(127\.|localhost:|\[::1\])")  # matches a loopback address
@@ -51,6 +51,7 @@ class Surroundings:
     cuts_power: bool = False  # whether a step of the run injects the fault power_loss
     hybrid: bool = False  # whether the sandbox is one hybrid node, as in that part of qualify.yml
     reproduces: str = ""  # the id of the known defect whose reproducer the scenario is
+    found_hollow: tuple[str, ...] = ()  # the hosts on which a run has found a hollow worker running
     plans_load: bool = True  # false for a playbook that only starts, inspects or removes things
     folder: str = "/"  # where the playbook was started
     running: t.Callable[[str], list[RunningNode]] = lambda directory: []
@@ -68,9 +69,15 @@ class Surroundings:
         """Return the variables of a host."""
         return self.host_vars.get(host, {})
 
+    def connection_of(self, host: str) -> connections.Connection:
+        return connections.of(self.variables_of(host))
+
+    def is_namespace(self, host: str) -> bool:
+        return self.connection_of(host).plugin == connections.NETNS
+
     def shares_kernel(self, host: str) -> bool:
         """Return whether a host runs on the controller's kernel."""
-        return self.variables_of(host).get("ansible_connection") in ("local", NETNS_CONNECTION)
+        return self.connection_of(host).shares_kernel
 
 
 def is_controller(surroundings: Surroundings, host: str) -> bool:
@@ -78,7 +85,7 @@ def is_controller(surroundings: Surroundings, host: str) -> bool:
     if host == surroundings.host:
         return surroundings.local
     in_inventory = host in surroundings.groups.get("all", surroundings.host_vars)
-    return not in_inventory or surroundings.variables_of(host).get("ansible_connection") == "local"
+    return not in_inventory or surroundings.connection_of(host).plugin == connections.LOCAL
 
 
 def login_of(host_variables: Variables) -> Login:
@@ -86,14 +93,12 @@ def login_of(host_variables: Variables) -> Login:
     return t.cast("Login", host_variables.get("cluster_login") or {})
 
 
-def machine_id(host_variables: Variables, host: str) -> str:
-    """Return `address:port`, which is the same for all inventory names of one machine."""
-    return f"{host_variables.get('ansible_host') or host}:{host_variables.get('ansible_port') or 22}"
-
-
 def machine_of(surroundings: Surroundings, host: str) -> str:
-    """Return the machine_id() of an inventory host, or "local" for the controller."""
-    return "local" if is_controller(surroundings, host) else machine_id(surroundings.variables_of(host), host)
+    """Return `address:port`, which is the same for all inventory names of one machine, or "local"."""
+    if is_controller(surroundings, host):
+        return "local"
+    connection = surroundings.connection_of(host)
+    return f"{connection.address or host}:{connection.port or 22}"
 
 
 def abbreviate_names(names: t.Sequence[str]) -> str:
@@ -119,9 +124,7 @@ def hosts_to_check(surroundings: Surroundings, include_root: bool = False) -> li
         for host in dict.fromkeys(hosts)
         if not (surroundings.shares_kernel(host) or is_controller(surroundings, host))
     )
-    return [
-        host for host in remote_hosts if include_root or surroundings.variables_of(host).get("ansible_user") != "root"
-    ]
+    return [host for host in remote_hosts if include_root or surroundings.connection_of(host).user != "root"]
 
 
 def login_errors(surroundings: Surroundings, hosts: t.Iterable[str]) -> t.Iterator[str]:
@@ -131,8 +134,8 @@ def login_errors(surroundings: Surroundings, hosts: t.Iterable[str]) -> t.Iterat
         host_vars = surroundings.variables_of(host)
         reason = str(login_of(host_vars).get("refused") or "")
         if reason:
-            user = host_vars.get("ansible_user") or "the user who logs in"
-            become_user = host_vars.get("ansible_become_user") or "root"
-            hosts_by_refusal.setdefault((str(user), str(become_user), reason), []).append(host)
+            user = surroundings.connection_of(host).user or "the user who logs in"
+            become_user = connections.become_user(host_vars) or "root"
+            hosts_by_refusal.setdefault((user, become_user, reason), []).append(host)
     for (user, become_user, reason), names in hosts_by_refusal.items():
         yield f"On {abbreviate_names(names)}, {user} cannot become {become_user} ({reason}): {remedy_for(reason)}."

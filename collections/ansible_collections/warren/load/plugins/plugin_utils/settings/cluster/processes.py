@@ -12,7 +12,7 @@ from ....module_utils.node.processes.identity import generated
 from ....module_utils.node.processes.targets import WORKER_PPROF
 from ....module_utils.node.processes.warren_nodes import ANY_HOST
 from ..model import Locators, MonitoredProcess, ProfilerConfig, SamplerConfig
-from .inventory import LOOPBACK, NETNS_CONNECTION, is_controller, machine_of
+from .inventory import LOOPBACK, is_controller, machine_of
 from .topology import ClusterTopology
 
 
@@ -128,9 +128,7 @@ def shares_host(cluster: ClusterTopology, samplers: list[SamplerConfig]) -> bool
     if cluster.endpoint:
         return bool(LOOPBACK.match(cluster.endpoint))
     sampler = next(row for row in samplers if row["host"] == cluster.generator)
-    in_namespaces = any(
-        cluster.around.variables_of(host).get("ansible_connection") == NETNS_CONNECTION for host in cluster.hosts
-    )
+    in_namespaces = any(map(cluster.around.is_namespace, cluster.hosts))
     beside_manager = any(row["kind"] == "manager" for row in sampler["processes"])
     return beside_manager or (in_namespaces and _on_controller(cluster, cluster.generator))
 

@@ -402,9 +402,9 @@ class ClusterTopology:
         return {host: fleet for host in hosts if (fleet := self.fleet(host))["count"]}
 
     def _worker_kinds(self) -> dict[str, str]:
-        """Return the kind of worker that these playbooks start on each host."""
+        """Return the kind of worker that these playbooks start on each host, or that they started there earlier."""
         if not self.ours:
-            return {}
+            return {host: "hollow" for host in self.workers if host in self.around.found_hollow}
         return {host: self._worker_kind(host) for host in self.workers}
 
     def _worker_kind(self, host: str) -> str:

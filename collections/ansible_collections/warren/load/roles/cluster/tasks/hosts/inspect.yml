@@ -4,9 +4,10 @@
   warren.load._state_folder:
     path: "{{ cluster_evidence_dir }}"
   delegate_to: localhost
-  become: false
+  connection: local
   changed_when: false
   vars:
+    ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   when: cluster_only_logs | default(false)
 
