@@ -103,9 +103,14 @@ def memory_for_containers(host: HostFacts) -> int | None:
     return host.get("_memory_for_containers", host.get("memory_available"))
 
 
+def is_hollow(process: ProcessFacts) -> bool:
+    """Return whether a process is the hollow worker of its host."""
+    return process.get("labels", {}).get("role") == "hollow-worker"
+
+
 def runs_containers(process: ProcessFacts) -> bool:
     """Return whether a process is a real worker or a hybrid manager."""
-    return process["kind"] == "worker" or bool(process.get("containerd"))
+    return not is_hollow(process) and (process["kind"] == "worker" or bool(process.get("containerd")))
 
 
 def node_id(process: ProcessFacts) -> str:

@@ -16,7 +16,7 @@ import typing as t
 from collections.abc import Collection, Mapping, Sequence
 
 from ...module_utils.node.processes.targets import WORKER_PPROF
-from ...module_utils.records.host_report import HostReport, ProcessFacts, node_id, runs_containers
+from ...module_utils.records.host_report import HostReport, ProcessFacts, is_hollow, node_id, runs_containers
 from ..settings.model import MonitoredProcess, SamplerConfig
 
 
@@ -39,7 +39,7 @@ class NodeMap:
     unwatched: list[str] = dataclasses.field(default_factory=list)
     """The machines that run containers, but whose containerd the login user cannot reach."""
     abandoned: dict[str, Runtime] = dataclasses.field(default_factory=dict)
-    """The machines with a containerd whose manager has ended. It may have been a hybrid one."""
+    """The machines with a containerd that no node uses, but that a hybrid manager or a real worker may have used."""
     places: dict[str, list[str]] = dataclasses.field(default_factory=dict)
     """The machine of each process that was found with a node id, by that id. There should be only one."""
 
@@ -184,15 +184,13 @@ def _add_runtime(
         process.get("only_port_fits") and process["containerd"] in sockets.values() for process in found_processes
     )
     is_usable = any(survey["usable"] for survey in surveys)
+    has_manager = any(process["kind"] == "manager" for process in found_processes)
+    lost_its_manager = any(report.get("absent") for report in reports) and not has_manager
     if nodes and surveys and not is_usable:
         node_map.unwatched.append(host)
     if listed or (nodes and is_usable):
         node_map.runtimes[host] = Runtime(sockets=sockets, exclusive=not is_shared)
-    elif (
-        is_usable
-        and any(report.get("absent") for report in reports)
-        and not any(process["kind"] == "manager" for process in found_processes)
-    ):
+    elif is_usable and (lost_its_manager or any(map(is_hollow, found_processes))):
         node_map.abandoned[host] = Runtime(sockets=sockets, exclusive=False)
 
 

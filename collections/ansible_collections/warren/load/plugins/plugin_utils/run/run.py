@@ -16,7 +16,7 @@ from pathlib import Path
 from ...module_utils.judge.judging import Objectives
 from ...module_utils.judge.merging import merge, select
 from ...module_utils.judge.rows import SCORECARD, UNCLEAN_STOP, for_any_scenario
-from ...module_utils.records.host_report import HostReport
+from ...module_utils.records.host_report import HostReport, is_hollow
 from ..ansible_glue.command_line import FROM_PARENT
 from ..ansible_glue.variables import COMPANIONS
 from ..measure.clocks import Clocks
@@ -87,7 +87,13 @@ class Run:
 
     @cached
     def _given_settings(self) -> Settings:
-        return cluster_lookup.derive(*self.variables.context)
+        settings = cluster_lookup.derive(*self.variables.context)
+        if settings["ours"] or settings["endpoint"]:
+            return settings
+        # Without warren_load_binary the settings do not say which workers are hollow, but their pid files do.
+        reports = dict(self.state.inspected)
+        hollow = tuple(host for host, report in reports.items() if any(map(is_hollow, report.get("processes", ()))))
+        return cluster_lookup.derive(*self.variables.context, found_hollow=hollow) if hollow else settings
 
     @property
     def inventory_samplers(self) -> list[SamplerConfig]:

@@ -17,7 +17,7 @@ from pathlib import PurePosixPath
 from ....module_utils.api.images import fingerprint
 from ....module_utils.api.known_defects import FORGOTTEN_CONTAINERS
 from ....module_utils.api.timers import RECONCILER_TICK
-from ....module_utils.records.host_report import HostReport, ProcessFacts, runs_containers
+from ....module_utils.records.host_report import HostReport
 from ....module_utils.records.measurements.services import CleanupResult
 from ....module_utils.records.shapes import Damaged, load
 from ...phases import phase_of
@@ -72,23 +72,9 @@ def faults_to_undo(run: Run) -> list[str]:
 def runtimes_to_clean(run: Run) -> dict[str, Runtime]:
     """Return the hosts on which cleanup.yml looks for containers.
 
-    Without warren_load_binary the settings do not say which workers are hollow, but their pid files do. Their hosts
-    need no containerd. One that answers may still have the containers of a real worker.
+    A containerd that answers beside a hollow worker may still have the containers of a real one.
     """
-
-    def needs_no_containerd(name: str) -> bool:
-        report = run.state.inspected.get(name)
-        if not report or ("_runtimes" in report and report["_runtimes"]["usable"]):
-            return False
-        workers = [process for process in report.get("processes", ()) if not _only_manages(process)]
-        return {process.get("labels", {}).get("role") for process in workers} == {"hollow-worker"}
-
-    runtimes = {} if run.settings["endpoint"] else run.nodes.runtimes | run.nodes.abandoned
-    return {name: runtime for name, runtime in runtimes.items() if not needs_no_containerd(name)}
-
-
-def _only_manages(process: ProcessFacts) -> bool:
-    return process["kind"] == "manager" and not runs_containers(process)
+    return {} if run.settings["endpoint"] else run.nodes.runtimes | run.nodes.abandoned
 
 
 def stop_watching(run: Run, host: StageHost) -> Result:

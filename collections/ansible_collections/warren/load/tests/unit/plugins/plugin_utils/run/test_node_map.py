@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api.images import fingerprint
 from ansible_collections.warren.load.plugins.plugin_utils.run.begin import builds, guards, memory_fit
 from ansible_collections.warren.load.plugins.plugin_utils.run.load import watch
+from ansible_collections.warren.load.plugins.plugin_utils.run.run import Run
 from ansible_collections.warren.load.tests.support.runs import Tasks
 
 BOSS, HAND = "boss.example", "192.0.2.2"
@@ -28,6 +29,11 @@ def report(name, *processes, foreign=(), usable=True, **facts):
     host = {"name": name, "machine": name, "process_space": name, "disk_path": "/state", "memory_available": 9000}
     runtimes = {"foreign": list(foreign), "default": SOCKET, "usable": usable}
     return {"host": host | facts, "processes": list(processes), "_runtimes": runtimes}
+
+
+def derived(tasks):
+    """Return the run with settings that follow from what was inspected."""
+    return Run(tasks.run().variables, tasks.run().state)
 
 
 @pytest.fixture
@@ -63,13 +69,18 @@ def test_a_hybrid_manager_is_watched_and_cleaned_through_its_own_containerd(insp
 
 @pytest.mark.parametrize(("role", "cleaned"), [("hollow-worker", []), ("worker", [HAND])])
 def test_a_cleanup_expects_no_containerd_beside_a_hollow_worker(inspected, role, cleaned):
-    run = inspected(report(HAND, process(HAND, "worker", "beta", labels={"role": role}), usable=False)).run()
+    run = derived(inspected(report(HAND, process(HAND, "worker", "beta", labels={"role": role}), usable=False)))
     assert list(watch.runtimes_to_clean(run)) == cleaned
+
+
+def test_a_run_without_the_binary_knows_a_hollow_worker_by_its_pid_file(inspected):
+    run = derived(inspected(report(HAND, process(HAND, "worker", "beta", "", labels={"role": "hollow-worker"}))))
+    assert (run.settings["hollow_hosts"], run.settings["container_hosts"], run.workers) == ([HAND], [], (0, 1))
 
 
 def test_a_manager_beside_a_hollow_worker_needs_no_containerd_either(inspected):
     nodes = process(HAND, "manager", "alpha", ""), process(HAND, "worker", "beta", labels={"role": "hollow-worker"})
-    assert list(watch.runtimes_to_clean(inspected(report(HAND, *nodes, usable=False)).run())) == []
+    assert list(watch.runtimes_to_clean(derived(inspected(report(HAND, *nodes, usable=False))))) == []
 
 
 @pytest.mark.parametrize(("answer", "undoes"), [({"_found": []}, False), ({"unreachable": True}, True)])
@@ -83,7 +94,7 @@ def test_a_cleanup_passes_over_the_faults_only_where_it_saw_none(inspected, answ
 
 
 def test_a_cleanup_searches_a_containerd_that_answers_beside_a_hollow_worker(inspected):
-    run = inspected(report(HAND, process(HAND, "worker", "beta", labels={"role": "hollow-worker"}))).run()
+    run = derived(inspected(report(HAND, process(HAND, "worker", "beta", labels={"role": "hollow-worker"}))))
     assert list(watch.runtimes_to_clean(run)) == [HAND]
 
 
