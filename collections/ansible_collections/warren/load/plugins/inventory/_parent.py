@@ -35,4 +35,5 @@ class InventoryModule(BaseInventoryPlugin):
 
     def parse(self, inventory: InventoryData, loader: DataLoader, path: str, cache: bool = True) -> None:
         if not inventory.processed_sources:
+            ansible_state.restore_plugin_folders(inheritance.received().state)
             ansible_state.restore_inventory(inheritance.received().state, inventory)

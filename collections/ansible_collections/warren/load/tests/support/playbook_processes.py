@@ -83,14 +83,14 @@ class Playbook:
         variables, templar, _loader = self.seen(host)
         return templar.template(variables.get(name))
 
-    def evaluate(self, *, anew=True):
+    def evaluate(self, *, anew=True, on="g"):
         """Run the task that evaluates the settings."""
-        variables, templar, loader = self.seen()
+        variables, templar, loader = self.seen(on)
         task = Mock(args={"anew": anew}, check_mode=False, async_val=0, get_play=lambda: self.play)
         task.__bool__ = lambda _task: False  # it has no variables of its own
         result = _evaluate.ActionModule(task, Mock(), Mock(), loader, templar, Mock()).run(task_vars=variables)
         assert not result.get("failed"), result["msg"]
-        self.manager.set_nonpersistent_facts("g", {EVALUATED: result})
+        self.manager.set_nonpersistent_facts(on, {EVALUATED: result})
 
 
 def with_real_hostvars(variables):

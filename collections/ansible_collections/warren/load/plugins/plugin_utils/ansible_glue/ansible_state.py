@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Copy the hosts, groups and variables of one ansible-playbook process into another.
+"""Copy the hosts, groups, variables and plugin folders of one ansible-playbook process into another.
 
 Nothing is evaluated, compared or decrypted. The files in group_vars and host_vars are not copied: the other process
 gets the same inventory sources, so Ansible reads those files itself when it needs them. Like ansible_compat.py, this
@@ -15,6 +15,8 @@ import io
 import pickle
 import typing as t
 from collections.abc import Callable, Collection, Mapping
+
+from ansible.plugins.loader import PluginLoader, callback_loader, get_all_plugin_loaders
 
 from .ansible_compat import ciphertext_of, needed_to
 
@@ -48,6 +50,8 @@ class InheritedState:
     included_vars: ByHost
     set_facts: ByHost
     extra_vars: dict[str, object] = dataclasses.field(default_factory=dict)  # beyond those of the command line
+    # Those beside playbooks and in roles, by the name of their loader. Ansible's configuration gives the others.
+    plugin_folders: dict[str, list[str]] = dataclasses.field(default_factory=dict)
 
     def remove_hosts(self, names: Collection[str]) -> None:
         for by_host in (self.hosts, self.facts, self.included_vars, self.set_facts):
@@ -87,7 +91,19 @@ def capture(hostvars: Mapping[str, Variables], play_vars: Variables) -> Inherite
             play_vars=dict(play_vars),
             included_vars={name: dict(values) for name, values in manager._vars_cache.items()},
             set_facts={name: dict(values) for name, values in manager._nonpersistent_fact_cache.items()},
+            plugin_folders={name: list(loader._extra_dirs) for name, loader in _inherited_loaders().items()},
         )
+
+
+def _inherited_loaders() -> dict[str, PluginLoader]:
+    """Return the plugin loaders. Callbacks are left out, because merely loading one can change Ansible's output."""
+    return {name: loader for name, loader in get_all_plugin_loaders() if loader is not callback_loader}
+
+
+def restore_plugin_folders(state: InheritedState) -> None:
+    for name, loader in _inherited_loaders().items():
+        for folder in state.plugin_folders.get(name, ()):
+            loader.add_directory(folder)
 
 
 def restore_inventory(state: InheritedState, inventory: InventoryData) -> None:

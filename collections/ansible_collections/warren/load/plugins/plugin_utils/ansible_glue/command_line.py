@@ -72,6 +72,12 @@ def inventory_sources() -> list[str]:
     return [str(source) for source in context.CLIARGS.get("inventory") or ()]
 
 
+def playbook_folders() -> list[Path]:
+    """Return the folders of the playbooks on the command line, in which Ansible looks for roles and collections."""
+    playbooks = filter(Path.is_file, map(Path, context.CLIARGS.get("args") or ()))
+    return [playbook.absolute().parent for playbook in playbooks]
+
+
 def typed() -> PlaybookCommand:
     """Return the command that started this playbook."""
     options = dict(context.CLIARGS)

@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What a run of a series inherits from its parent.
 
-A task in a run sees the hosts, groups and variables that it would see if the run's playbook had been imported in the
-series' place. The parent writes a copy of them to a private pipe. In the run, the inventory plugin `_parent` restores
-the inventory from it, and the callback `_parent` restores the rest.
+A task in a run sees the hosts, groups, variables and plugins that it would see if the run's playbook had been imported
+in the series' place. The parent writes a copy of them to a private pipe. In the run, the inventory plugin `_parent`
+restores the plugins' folders and the inventory from it, and the callback `_parent` restores the rest.
 """
 
 from __future__ import annotations
@@ -21,13 +21,24 @@ from ansible import constants
 
 from ..ansible_glue import ansible_state
 from ..ansible_glue.ansible_compat import Play, inventory_variables
-from ..ansible_glue.command_line import FROM_PARENT
-from ..ansible_glue.variables import COMPANIONS, EVALUATED, SHARERS, STANDBY, Variables, hosts_in_use, magic_variables
+from ..ansible_glue.command_line import FROM_PARENT, playbook_folders
+from ..ansible_glue.variables import (
+    COMPANIONS,
+    EVALUATED,
+    SHARERS,
+    STANDBY,
+    Variables,
+    controller_of,
+    hosts_in_use,
+    magic_variables,
+)
+from ..report import junit
 from ..settings import evaluation
 from ..settings.cluster.inventory import SANDBOX_RANGE
 from .supervisor import PIPE_VARIABLE
 
 PLUGIN = "warren.load._parent"
+QUIET = "warren.load.quiet"
 # The variables that the series' own plays have set.
 _OF_THE_SERIES = ("load_series", "load_junit", "series_manager", "cluster_login", EVALUATED)
 
@@ -66,7 +77,7 @@ def of_parent(variables: Variables, play_vars: Variables, extra_vars: Variables)
 def _hand_over_settings(state: ansible_state.InheritedState, variables: Variables, extra_vars: Variables) -> None:
     """Give the runs the series' values. Those of the whole cluster replace their templates, for the user's tasks."""
     values = evaluation.Values.of(variables)
-    state.set_facts.setdefault("localhost", {})[evaluation.OF_SERIES] = values.by_key
+    state.set_facts.setdefault(controller_of(variables), {})[evaluation.OF_SERIES] = values.by_key
     state.extra_vars |= values.of_cluster(extra_vars)
     state.play_vars |= values.of_cluster(state.play_vars)
     for host in state.hosts.keys() & hosts_in_use(variables):
@@ -74,10 +85,18 @@ def _hand_over_settings(state: ansible_state.InheritedState, variables: Variable
 
 
 def environment() -> dict[str, str]:
-    """Return the variables with which a run reads its inheritance, and parses none of the inventory's sources."""
+    """Return the variables with which a run reads its inheritance, and parses none of the inventory's sources.
+
+    Its output is a log for people, so it loads no callback of the user's, nor that of ansible-runner.
+    """
+    folders = playbook_folders()
+    role_folders = [*(folder / "roles" for folder in folders), *constants.DEFAULT_ROLES_PATH, *folders]
     return {
         "ANSIBLE_INVENTORY_ENABLED": PLUGIN,
-        "ANSIBLE_CALLBACKS_ENABLED": ",".join(dict.fromkeys([PLUGIN, *constants.CALLBACKS_ENABLED])),
+        "ANSIBLE_ROLES_PATH": os.pathsep.join(map(str, role_folders)),
+        "ANSIBLE_STDOUT_CALLBACK": QUIET,
+        "ANSIBLE_CALLBACKS_ENABLED": ",".join([PLUGIN, *([junit.CALLBACK] if junit.callback_writes() else [])]),
+        "ANSIBLE_CALLBACK_PLUGINS": os.devnull,
     }
 
 

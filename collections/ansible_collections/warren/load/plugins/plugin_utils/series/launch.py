@@ -21,7 +21,7 @@ from ansible import constants
 
 from ...module_utils.generator.side_by_side import namespaces
 from ..ansible_glue import bytecode
-from ..ansible_glue.command_line import FROM_PARENT, TAG_OPTIONS, for_child, options_of
+from ..ansible_glue.command_line import FROM_PARENT, TAG_OPTIONS, for_child, options_of, playbook_folders
 from ..display.wording import display_path
 from ..paths import COLLECTION
 from ..results.results_error import ResultsError
@@ -188,7 +188,7 @@ class JobTemplate(t.NamedTuple):
             inheritance=self.inheritance.encoded({**self.variables, **variables}),
             log=str(log),
             own_cluster=own_cluster,
-            collections=constants.COLLECTIONS_PATHS,
+            collections=[*(str(folder / "collections") for folder in playbook_folders()), *constants.COLLECTIONS_PATHS],
         )
 
 

@@ -15,9 +15,11 @@ import random
 from pathlib import Path
 
 import pytest
+import yaml
 from ansible import constants
 from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultHelper, VaultLib, VaultSecret, VaultSecretsContext
+from ansible.plugins.loader import callback_loader, filter_loader
 from ansible.plugins.vars import host_group_vars
 from ansible.template import is_trusted_as_template, trust_as_template
 
@@ -198,3 +200,44 @@ def test_a_run_gives_the_user_s_tasks_the_parent_s_environment(tmp_path, monkeyp
     os.environ.update({**inheritance.environment(), inheritance.PIPE_VARIABLE: "pipe"})
     inheritance.received.__wrapped__()
     assert os.environ == own
+
+
+def test_a_run_looks_for_plugins_roles_and_collections_where_its_parent_does(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    Path("hosts.ini").write_text("[generators]\ng\n")
+    Path("team").mkdir()
+    Path("team/site.yml").touch()
+    parent = Playbook(monkeypatch, inventory=["hosts.ini"], args=["team/site.yml"])
+    for loader in (filter_loader, callback_loader):
+        monkeypatch.setattr(loader, "_extra_dirs", [str(tmp_path / "team" / loader.subdir)])
+    job = Children({"resume": ""}, parent.play.vars, parent.seen()).jobs.job("playbook", {}, Path("log"))
+    assert str(tmp_path / "team/collections") in job["collections"]
+    assert str(tmp_path / "team/roles") in inheritance.environment()["ANSIBLE_ROLES_PATH"].split(os.pathsep)
+
+    for loader in (filter_loader, callback_loader):
+        loader._extra_dirs = []
+    Playbook.of_job(monkeypatch, job)
+    assert (filter_loader._extra_dirs, callback_loader._extra_dirs) == ([str(tmp_path / "team/filter_plugins")], [])
+
+
+def test_a_run_loads_none_of_its_parent_s_callbacks(monkeypatch):
+    monkeypatch.setattr(constants, "CALLBACKS_ENABLED", ["timer", "warren.load.junit"])
+    assert {name: value for name, value in inheritance.environment().items() if "CALLBACK" in name} == {
+        "ANSIBLE_STDOUT_CALLBACK": "warren.load.quiet",
+        "ANSIBLE_CALLBACKS_ENABLED": "warren.load._parent,warren.load.junit",
+        "ANSIBLE_CALLBACK_PLUGINS": os.devnull,
+    }
+
+
+@pytest.mark.parametrize("controller", ["localhost", "127.0.0.1", "::1"])
+def test_a_run_gets_the_values_of_its_series_whatever_the_controller_is_called(tmp_path, monkeypatch, controller):
+    monkeypatch.chdir(tmp_path)
+    image = "image-{{ 1000000000 | random }}"
+    inventory = {"all": {"hosts": {controller: None}, "vars": {"warren_load_image": image}}}
+    Path("hosts.yml").write_text(yaml.safe_dump(inventory | {"generators": {"hosts": {"g": None}}}))
+    parent = Playbook(monkeypatch, inventory=["hosts.yml"])
+    parent.evaluate(on=controller)  # as the first play of a series does
+    values = evaluation.Values.of(parent.seen()[0]).by_key
+    job = Children({"resume": ""}, parent.play.vars, parent.seen()).jobs.job("playbook", {}, Path("log"))
+    assert values
+    assert evaluation.Values.of(Playbook.of_job(monkeypatch, job).seen()[0]).by_key == values
