@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import shutil
 from pathlib import Path
@@ -16,6 +17,7 @@ from ...module_utils.node.system import commands
 from . import image_archive
 
 MISSING_COMMAND, UNKNOWN_USER = "/bin/no-such-command", "no-such-user"
+_INTERPRETER = re.compile(rb"#! *(/\S+)")
 _LIBRARY = re.compile(r"(/\S+) \(0x")
 
 
@@ -25,6 +27,10 @@ def write(path: Path) -> None:
     for name in ("sh", "sleep"):
         program = shutil.which(name, path="/bin:/usr/bin") or shutil.which(name) or f"/bin/{name}"
         files[f"bin/{name}"] = Path(program).read_bytes()
+        # In the images of Rocky Linux and its relatives, sleep is a script for the program coreutils.
+        if script := _INTERPRETER.match(files[f"bin/{name}"]):
+            program = os.fsdecode(script[1])
+            files[program.lstrip("/")] = Path(program).read_bytes()
         for library in _LIBRARY.findall(commands.output(["ldd", program])):
             files[library.lstrip("/")] = Path(library).read_bytes()
     folders = dict.fromkeys(f"/{Path(name).parent}" for name in files)

@@ -27,6 +27,7 @@ SOCKETS = ("/run/warren-containerd/containerd.sock", "/run/containerd/containerd
 NAMESPACE = "warren"
 SNAPSHOTTER = "overlayfs"  # the default of the client library that Warren uses
 TRIAL_ID = "warren-load-trial"
+TRIAL_SECONDS = 1.0
 CTR_TIMEOUT = 30.0  # timeout in seconds for one ctr call; a call can take over 10 s on an emulated host
 # Timeout in seconds for one ctr call during teardown, when containerd is slow because it queries every shim.
 TEARDOWN_TIMEOUT = 180.0
@@ -47,6 +48,10 @@ LIST_OUTPUT_LABEL = "ctr's lists"  # the name used in warnings about unparsable 
 
 class ContainerdError(Exception):
     """A request to containerd failed. The message is a sentence fragment, for use in a longer error message."""
+
+
+class ContainerEnded(ContainerdError):
+    """A container started, but did not keep running."""
 
 
 def socket_path() -> str:
@@ -189,7 +194,7 @@ def pull(address: str, image: str, timeout: float) -> None:
 def try_container(address: str, image: str) -> None:
     """Start a container from a pulled image as Warren does, and try to remove it.
 
-    Raises ContainerdError if it does not start.
+    Raises ContainerdError if it does not start, or ContainerEnded if it does not keep running.
     """
     options = ["--detach", "--null-io", "--snapshotter", SNAPSHOTTER]
     # Warren sets no CPU shares. The default of ctr would need the controller `cpu`, which a host may lack.
@@ -197,6 +202,9 @@ def try_container(address: str, image: str) -> None:
         options.append("--cpu-shares=0")
     try:
         run_ctr(address, "run", *options, image, TRIAL_ID)
+        time.sleep(TRIAL_SECONDS)
+        if container_states(address).get(TRIAL_ID) != RUNNING:
+            raise ContainerEnded(f"its container ended within {TRIAL_SECONDS:g} s")
     finally:
         with contextlib.suppress(ContainerdError):
             remove(address, [TRIAL_ID])

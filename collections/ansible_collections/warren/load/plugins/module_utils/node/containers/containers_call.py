@@ -158,7 +158,7 @@ def _try(address: str, image: str, pull_timeout: float) -> dict[str, object]:
             containerd.pull(address, image, pull_timeout)
         containerd.try_container(address, image)
     except containerd.ContainerdError as error:
-        return {"failed": True, "msg": str(error)}
+        return {"failed": True, "msg": str(error), "_ended": isinstance(error, containerd.ContainerEnded)}
     if is_missing:  # the worker should still pull it itself
         with contextlib.suppress(containerd.ContainerdError):
             containerd.run_ctr(address, "images", "remove", "--sync", image)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Start a container on a host of the sandbox without Warren, so that a worker's failure cannot be the host's.
+"""Run a container on a host of the sandbox without Warren, so that a worker's failure cannot be the host's.
 
 If the machine lacks something that we can name, the run ends with that error, and a scorecard is not
 judged. Any other failure may be a bug of ours, so it makes the run invalid.
@@ -26,6 +26,10 @@ from ..state import Result, Trial
 
 PULL_TIMEOUT = 60.0
 _FAILURE = "this machine cannot start a container, even without Warren"
+_NO_SLEEP = (
+    "The sandbox's image is made of this machine's /bin/sh and /bin/sleep, and its container ends at once, even "
+    "without Warren: install the programs dash and coreutils in their place, or use another machine."
+)
 _NO_SHIM = "binary not installed"  # in containerd's words
 
 
@@ -44,7 +48,7 @@ def start(run: Run, host: StageHost) -> None:
         run.state.container_trials[run.host] = Trial(error=None, obstacle=None)
         return
     error = str(result.get("msg"))
-    obstacle = _privilege_obstacle(error) or _runtime_obstacle(error)
+    obstacle = _NO_SLEEP if result.get("_ended") else _privilege_obstacle(error) or _runtime_obstacle(error)
     run.state.container_trials[run.host] = Trial(error=error, obstacle=obstacle)
     raise StageError(obstacle or sentence(f"{_FAILURE}: {error}", capital=True))
 

@@ -10,9 +10,11 @@ import io
 import json
 import os
 import re
+import shutil
 import subprocess
 import sys
 import tarfile
+from pathlib import Path
 
 import pytest
 
@@ -59,6 +61,14 @@ def test_the_programs_run_with_the_libraries_in_the_image(image, tmp_path):
         outside = [path for path in re.findall(r"(/\S+) \(0x", listing) if not path.startswith(str(root))]
         # Only the loader is not looked up in LD_LIBRARY_PATH. It must be in the image at its usual path.
         assert [(root / path.lstrip("/")).is_file() for path in outside] == [True]
+
+
+def test_a_script_brings_its_interpreter(tmp_path, monkeypatch, request):
+    interpreter, which = Path(shutil.copy(shutil.which("sleep"), tmp_path / "coreutils")), shutil.which
+    (tmp_path / "sleep").write_text(f"#!{interpreter} --coreutils-prog-shebang=sleep\n")
+    monkeypatch.setattr(shutil, "which", lambda name, **_: str(tmp_path / name) if name == "sleep" else which(name))
+    files = files_in(request.getfixturevalue("image")[1])
+    assert files[str(interpreter).lstrip("/")] == interpreter.read_bytes()
 
 
 def test_only_their_own_names_give_the_images_that_cannot_run(image, tmp_path):

@@ -254,22 +254,26 @@ def test_a_pull_fetches_only_the_platform_of_the_host(monkeypatch, usage, option
 
 
 @pytest.mark.parametrize(
-    ("failing", "message"),
+    ("failing", "later_status", "message"),
     [
-        ({"images remove"}, None),
-        ({"tasks delete", "containers list"}, None),
-        ({"run --detach", "containers list"}, "run"),
+        ({"images remove"}, "RUNNING", None),
+        ({"tasks delete", "containers delete"}, "RUNNING", None),
+        ({"run --detach", "containers list"}, "RUNNING", "run"),
+        (set(), "STOPPED", "its container ended within 1 s"),
     ],
 )
-def test_only_its_start_decides_a_trial(monkeypatch, failing, message):
+def test_a_trial_passes_if_its_container_keeps_running(monkeypatch, failing, later_status, message):
+    clock = Clock(monkeypatch)
+
     def ask(_address, *words, **_options):
         if " ".join(words[:2]) in failing:
             raise containerd.ContainerdError(words[0])
-        return ""
+        tasks = f"TASK PID STATUS\n{containerd.TRIAL_ID} 7 {later_status if clock.now else 'RUNNING'}"
+        return tasks if words[:2] == ("tasks", "list") else ""
 
     monkeypatch.setattr(containerd, "run_ctr", ask)
     result = containers_call.run({"runs_dir": None, "doing": False, "_try": "image", "patience": 1}, False)
-    assert result.get("msg") == message
+    assert (result.get("msg"), result.get("_ended", False)) == (message, later_status == "STOPPED")
 
 
 @pytest.mark.parametrize(("overdue", "seconds"), [([], 18), (["killed"], 3)])

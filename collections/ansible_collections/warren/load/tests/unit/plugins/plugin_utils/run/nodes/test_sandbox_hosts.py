@@ -84,6 +84,14 @@ def test_a_worker_s_failure_after_a_good_trial_is_not_the_host_s(sandbox):
     assert trial(made) == (True, "", "")
 
 
+def test_an_image_whose_container_ends_at_once_is_the_machine_s_fault(sandbox):
+    made, host = sandbox()
+    host.answers["_containers"] = {"failed": True, "msg": "its container ended within 1 s", "_ended": True}
+    with pytest.raises(StageError, match="/bin/sleep"):
+        container_trial.start(made, host)
+    assert trial(made)[::2] == (False, "")
+
+
 @pytest.mark.parametrize(
     ("error", "has_overlay", "obstacle"),
     [
