@@ -17,7 +17,7 @@ description:
     unreachable host, also gets a test case, which is skipped if the run passes nevertheless.
   - A missed objective is reported as a JUnit failure. Anything that could not be measured or done is reported as an
     error. An objective that was not judged or is inconclusive is reported as skipped. Case names are the same in every
-    run.
+    run. Their times add up to the playbook's duration.
   - The file is rewritten after every change, so even an interrupted run has a report. Until the playbook ends, the
     report contains a placeholder error, so that an unfinished run cannot look like a pass. If C(--limit), C(--tags) or
     C(--start-at-task) skips the load, the load test ends without a verdict, and the placeholder error stays in the
@@ -95,6 +95,7 @@ from ..plugin_utils.report.junit import (
     PLAYBOOK,
     RED,
     TASKS,
+    adding_up,
     build,
     document_cases,
     objective_case,
@@ -149,6 +150,7 @@ class CallbackModule(CallbackBase):
         self._path = ""
         self._case_properties = False
         self._timestamp = ""
+        self._began = time.monotonic()
         self._playbook_case: JUnitCase | None = None
         self._play: Play | None = None
         self._is_load_test = False
@@ -444,10 +446,10 @@ class CallbackModule(CallbackBase):
         targets = [self._path] if self._path else []
         if self._folder:
             targets.append(os.path.join(self._folder, "junit.xml"))
-        if not targets:
+        if not targets or self._playbook_case is None:
             return
         content = build(
-            list(self._cases.values()),
+            adding_up(list(self._cases.values()), time.monotonic() - self._began, self._playbook_case),
             name=self._suite_name,
             timestamp=self._timestamp,
             hostname=platform.node(),

@@ -133,10 +133,13 @@ def render(suite: Suite) -> bytes:
 
 def run_suite(document: Results, folder: str) -> Suite:
     """Return the suite of the run whose results are in ``folder``."""
-    controller = document["environment"].get("controller")
+    controller, cases = document["environment"].get("controller"), document_cases(document, folder)
+    if duration := document["run"].get("duration"):
+        rest = JUnitCase(PHASES, "set-up and teardown")
+        cases = adding_up([rest, *cases], duration, rest)
     return Suite(
         suite_name(document["run"]),
-        document_cases(document, folder),
+        cases,
         str(document["run"].get("started") or "")[:19],
         controller.get("host") or "" if controller else "",
         suite_properties(document, folder),
@@ -147,6 +150,19 @@ def current_suite(cases: t.Sequence[JUnitCase], *, green: bool = False, **proper
     """Return a suite with the current time and the name of this host. If ``green``, none of its cases is red."""
     now = datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT%H:%M:%S")
     return Suite("warren.load", tolerated(cases) if green else cases, now, platform.node(), properties)
+
+
+def adding_up(cases: t.Sequence[JUnitCase], seconds: float, rest: JUnitCase) -> list[JUnitCase]:
+    """Return the cases with times that add up to ``seconds``, because CI servers show their sum as the duration.
+
+    The case ``rest`` gets the time that no other took. If more ran at once than leaves room for, they share the time.
+    """
+    taken = sum(case.seconds for case in cases if case is not rest)
+    share = seconds / taken if taken > seconds else 1.0
+    return [
+        dataclasses.replace(case, seconds=max(0.0, seconds - taken) if case is rest else share * case.seconds)
+        for case in cases
+    ]
 
 
 def tolerated(cases: t.Iterable[JUnitCase]) -> list[JUnitCase]:

@@ -281,14 +281,26 @@ def test_a_run_that_failed_without_a_red_case_is_not_green(playing):
     assert playing.cases() == {PLAYBOOK: "error"}
 
 
-def test_times_are_those_of_the_task(playing, monkeypatch):
-    clock = iter([10.0, 13.5])
-    monkeypatch.setattr("time.monotonic", lambda: next(clock))
-    started = result("warren.load.create")
-    playing.callback.v2_runner_on_start(started.host, started.task)
-    playing.callback.v2_runner_on_ok(started)
-    case = next(case for case in ET.parse(playing.path).getroot().iter("testcase") if case.get("name") == "create")
-    assert case.get("time") == "3.500"
+@pytest.mark.parametrize(
+    ("tasks", "expected"),
+    [
+        (["create"], [6.0, 4.0]),
+        (["create", "latency", "probe", "hold", "settle"], [0.0, 2.0, 2.0, 2.0, 2.0, 2.0]),  # side by side
+    ],
+)
+def test_the_times_of_the_tasks_and_the_playbook_add_up_to_its_duration(monkeypatch, tmp_path, tasks, expected):
+    now = [100.0]
+    monkeypatch.setattr("time.monotonic", lambda: now[0])
+    playing, results = Run(monkeypatch, tmp_path / "junit.xml"), [result(f"warren.load.{name}") for name in tasks]
+    now[0] = 106.0
+    for started in results:
+        playing.callback.v2_runner_on_start(started.host, started.task)
+    now[0] = 110.0
+    for started in results:
+        playing.callback.v2_runner_on_ok(started)
+    root = ET.parse(playing.path).getroot()
+    assert [float(case.get("time")) for case in root.iter("testcase")] == expected
+    assert float(root.get("time")) == 10.0
 
 
 def test_without_junit_xml_one_sentence_is_said(monkeypatch):
