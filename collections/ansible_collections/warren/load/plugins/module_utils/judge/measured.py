@@ -10,7 +10,7 @@ import math
 import re
 import typing as t
 
-from ..text.units import convert, dimension, number, pluralize, quantity, singular
+from ..text.units import beside, convert, dimension, number, pluralize, quantity, singular
 from .rows import ValidObjective
 
 _SIGNED = ("trend", "slope")  # statistics that can be negative
@@ -148,7 +148,8 @@ def basis_of(row: ValidObjective, measured: Measured) -> dict[str, str]:
     """Return the phrases that describe a value's interval, sample size and coverage, by name."""
     parts = {}
     if is_sampled(row, measured):
-        parts["interval"] = " to ".join("–" if end is None else number(end) for end in (measured.low, measured.high))
+        ends = (measured.low, measured.high)
+        parts["interval"] = " to ".join("–" if end is None else beside(end, measured.value, row.unit) for end in ends)
         if (sample_size := measured.n if measured.effective is None else measured.effective) is not None:
             parts["worth"] = f"worth {_format_sample_count(sample_size, row)}"
     elif row.exact and measured.n:

@@ -77,6 +77,8 @@ def number(value: float) -> str:
 
 def quantity(value: float, unit: str) -> str:
     """Format a number with its unit: ``184 MB``, ``12.4/s``, ``3.1 ms``, ``1 node``, ``0``."""
+    if _is_brief(value, unit):
+        return quantity(1e3 * value, "ms")
     text = number(value)
     if unit in ("1", ""):
         return text
@@ -85,6 +87,15 @@ def quantity(value: float, unit: str) -> str:
     if unit == "%":
         return text + " %"
     return f"{text} {singular(unit) if value == 1 and unit in _COUNT_UNITS else unit}"
+
+
+def beside(other: float, value: object, unit: str) -> str:
+    """Format a limit or a bound that stands beside the quantity() of ``value``. It has a unit only if that changed."""
+    return quantity(other, unit) if isinstance(value, (int, float)) and _is_brief(value, unit) else number(other)
+
+
+def _is_brief(value: float, unit: str) -> bool:
+    return unit == "s" and 0 < abs(value) < 0.1
 
 
 def _magnitude(value: float) -> int:

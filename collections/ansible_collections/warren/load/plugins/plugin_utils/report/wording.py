@@ -14,7 +14,7 @@ from ...module_utils.judge import causes
 from ...module_utils.judge.conclusion import reservation
 from ...module_utils.judge.model import Judgement
 from ...module_utils.records.measurement import read
-from ...module_utils.text.units import all_of, dimension, number, pluralize, quantity, truncate_list
+from ...module_utils.text.units import all_of, beside, dimension, number, pluralize, quantity, truncate_list
 from ..phases import standalone_phase
 from ..results.model import Environment, Results, RunHost, RunInfo, TestedProgram, names_in_setting
 
@@ -74,8 +74,14 @@ def interval_text(entry: Judgement) -> str:
     if low == high or entry["verdict"] == "not judged" or causes.family(entry) == "capacity":
         return ""
     if low is None:
-        return "" if high is None else f"{number(high)} or less"
-    return f"{number(low)} or more" if high is None else f"{number(low)} to {number(high)}"
+        return "" if high is None else f"{_beside_value(high, entry)} or less"
+    if high is None:
+        return f"{_beside_value(low, entry)} or more"
+    return f"{_beside_value(low, entry)} to {_beside_value(high, entry)}"
+
+
+def _beside_value(other: float, entry: Judgement) -> str:
+    return beside(other, entry.get("value"), entry.get("unit", ""))
 
 
 def remark(entry: Judgement) -> str:
@@ -149,9 +155,9 @@ def seconds_text(low: float | None, high: float | None) -> str:
 
 
 def limit_text(entry: Judgement, level: str) -> str:
-    """Format an objective's limit for a level, without the unit. Empty if the level has no limit."""
+    """Format an objective's limit for a level, to stand beside its value. Empty if the level has no limit."""
     limit = entry["limits"].get(level)
-    return "" if limit is None else f"{limit_sign(entry)} {number(limit)}"
+    return "" if limit is None else f"{limit_sign(entry)} {_beside_value(limit, entry)}"
 
 
 def limit_sign(entry: Judgement) -> str:

@@ -15,7 +15,7 @@ from collections.abc import Iterator, Sequence
 
 from ....module_utils.judge.model import RunVerdict
 from ....module_utils.stats.shifts import mean
-from ....module_utils.text.units import number, pluralize, quantity
+from ....module_utils.text.units import beside, pluralize, quantity
 from ...display.blocks import Section, Table
 from ...measure.measures import Measure
 from ...report.junit import objective_case
@@ -122,7 +122,7 @@ def _cells(row: _Row) -> tuple[str, ...]:
     if row["low"] is None or row["high"] is None:
         return row["label"], value, "", "", "one run"
     ends = ((row["low"], row["high"]), (min(row["values"]), max(row["values"])))
-    interval, extremes = (f"{number(low)} to {number(high)}" for low, high in ends)
+    interval, extremes = (" to ".join(beside(end, row["value"], row["unit"]) for end in pair) for pair in ends)
     spread = "" if row["spread_percent"] is None else f"{row['spread_percent']:.1f} %"
     return row["label"], value, interval, spread, extremes
 

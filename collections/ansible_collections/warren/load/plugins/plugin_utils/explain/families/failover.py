@@ -9,6 +9,7 @@ from collections.abc import Iterator
 
 from ....module_utils.api.known_defects import MANAGER_RESTART
 from ....module_utils.node.faults.fault_kinds import RESTARTING
+from ....module_utils.text.units import quantity
 from ...measure.faults import fault_restarts
 from ...measure.processes import start_crashes
 from ..findings.evidence import Evidence, Finding, about, for_each_fault
@@ -30,15 +31,15 @@ def outages(evidence: Evidence) -> Iterator[Finding]:
     if failover.imposed:
         if seconds is not None and run.probe.writes.recovered:
             start_event = "the start-up of" if run.loss.restart else "the end of the fault on"
-            sentence = f"Writes were back {seconds:.2f} s after {start_event} {failover.was}"
+            sentence = f"Writes were back {quantity(seconds, 's')} after {start_event} {failover.was}"
             yield Finding("write-outage", "note", sentence)
     elif seconds:
-        elected = "" if election is None else f"; a new leader was elected after {election:.2f} s"
-        sentence = f"After the loss of {failover.was} nothing was written for {seconds:.2f} s{elected}"
+        elected = "" if election is None else f"; a new leader was elected after {quantity(election, 's')}"
+        sentence = f"After the loss of {failover.was} nothing was written for {quantity(seconds, 's')}{elected}"
         yield Finding("write-outage", "note", sentence)
     later_outage = failover.later_outage.value
     if later_outage and later_outage >= 1:
-        sentence = f"A later write outage of {later_outage:.2f} s cannot be attributed to the fault itself"
+        sentence = f"A later write outage of {quantity(later_outage, 's')} cannot be attributed to the fault itself"
         yield Finding("later-outage", "warning", sentence)
     if failover.wrong_target:
         yield Finding(

@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.text.units import UNIT
         (12.44, "1/s", "12.4/s"),
         (3.1, "ms", "3.1 ms"),
         (0.0, "1", "0"),
-        (0.00004, "s", "<0.001 s"),
+        (0.00004, "s", "0.04 ms"),
         (0.1234, "s", "0.123 s"),
         (10000, "containers", "10000 containers"),
         (1, "containers", "1 container"),

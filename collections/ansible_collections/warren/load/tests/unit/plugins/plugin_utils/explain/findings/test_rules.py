@@ -533,7 +533,7 @@ def test_what_is_wrong_with_an_outage():
     ]
     later = {"value": 3.5, "unit": "s"}
     assert sentences({"failover": {"was": "manager-1", "wrong_target": 0, "later_outage": later}}) == [
-        "A later write outage of 3.50 s cannot be attributed to the fault itself."
+        "A later write outage of 3.5 s cannot be attributed to the fault itself."
     ]
 
 
