@@ -55,14 +55,15 @@ class ActionModule(ControllerAction):
         index = profiles.index(rows, notes, analysis, first_create)
         for name, page in analysis.pages.items():
             write(folder / name, page.encode("utf-8"))
+        text = json.dumps(index, indent=1)
         if rows:
-            write(folder / "index.json", (json.dumps(index, indent=1) + "\n").encode("utf-8"))
+            write(folder / "index.json", f"{text}\n".encode())
         if params["show"] and (rows or params["note"]):
             comparison = earlier_captures.comparison_message(rows, earlier) if earlier else ""
             show(profiles.table(index, display_path(folder.absolute()), comparison))
         return {
             "changed": False,
-            "profiles": index,
+            "profiles": json.loads(text),  # Ansible stores only plain dictionaries
             "goroutine_stacks": list(analysis.stacks),
             "folder": str(folder),
         }

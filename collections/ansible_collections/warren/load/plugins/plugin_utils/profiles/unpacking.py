@@ -123,7 +123,8 @@ def rows_of(results: Iterable[Mapping[str, object]]) -> tuple[list[Capture], lis
             rows += captured.rows
             notes += captured.unavailable
             continue
-        failed.append((host, result))
+        if result.get("failed") or result.get("unreachable"):  # a run without a plan asks for no profiles
+            failed.append((host, result))
     notes += [f"There are no profiles of {folded(failure.hosts)}: {failure.reason}." for failure in by_reason(failed)]
     rows.sort(key=lambda row: (row.kind, row.process, row.began))
     return _add_worker_load(rows), list(dict.fromkeys(notes))
