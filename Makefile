@@ -45,6 +45,7 @@ help:
 	@echo "make contract WARREN_BINARY=PATH   the contract suite against the real Warren program"
 	@echo "make test-long    what takes too long for CI; PART=contract, survival, clouds, hosts, manual, molecule or runs for one part"
 	@echo "make test ONLY=macos           unit, contract and survival tests in a stand-in for macOS; needs root on Linux"
+	@echo "make test-pythons the code for hosts on their oldest Pythons; make test-second-leg: a load test on the oldest Ansible"
 	@echo "make benchmark    counts, error rates, and costs beside the previous release; set WARREN_BINARY for all"
 	@echo "make confusion    how often verdicts are right, with and without defects: updates tests/benchmark/README.md"
 	@echo "make coverage     the controller's statements that no test of CI runs; ARGS=unit for some tests only"
@@ -146,6 +147,14 @@ test-long: $(TEST_READY)
 
 test-kills: $(TEST_READY)
 	@$(BIN)/python -m nox -s kills -- $(ARGS)
+
+# test-rest includes both.
+.PHONY: test-pythons test-second-leg
+test-pythons: $(TEST_READY)
+	@$(BIN)/python -m pytest -q $(TESTS)/unit/test_host_pythons.py
+
+test-second-leg: $(TEST_READY)
+	@$(BIN)/python -m pytest -q $(TESTS)/integration/test_oldest_ansible.py
 
 .PHONY: format
 format: $(TEST_READY)

@@ -92,8 +92,8 @@ options:
       The run's folder on the generator, from which samples and the journal are fetched. If it is omitted, nothing is
       fetched.
     type: str
-  _samplers:
-    description: Private to the collection. The samplers' results, from which the histories of misses take their events.
+  _lives:
+    description: Private to the collection. What the samplers saw of the containers' lives, for the histories of misses.
     type: list
     elements: dict
     version_added: 0.11.0

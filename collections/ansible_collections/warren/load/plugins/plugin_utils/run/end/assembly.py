@@ -83,7 +83,7 @@ class ReportOptions(t.TypedDict):
     work_dir: t.NotRequired[str | None]
     _print: t.NotRequired[bool]
     _verdict: t.NotRequired[RunJudgement | None]
-    _samplers: t.NotRequired[list[SamplerResult] | None]
+    _lives: t.NotRequired[list[SamplerResult] | None]
 
 
 def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN, journal: Path | None = None) -> Results:
@@ -98,7 +98,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN, journal: 
     run, started, duration = _describe_run(options)
     outcome, judgement = _ruling(options)
     measurements = outcome["measurements"]
-    samplers = shapes.load(list[SamplerResult], options.get("_samplers") or [])
+    samplers = shapes.load(list[SamplerResult], options.get("_lives") or [])
     histories_by_id = _histories(judgement["objectives"], measurements, journal, samplers)
     steps = anatomy(measurements, options["marks"], options["environment"])
     events = timeline(measurements, started, Clocks.of_environment(options["environment"]))

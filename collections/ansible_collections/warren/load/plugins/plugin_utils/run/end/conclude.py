@@ -187,7 +187,7 @@ def _report(run: Run, host: StageHost) -> None:
         "findings": [*collected.findings(outcome["problems"]), *file_notes, *log_keeping.notes(run)],
         "_verdict": judgement,
         "_print": False,
-        "_samplers": collected.samples if any(row.get("failing") for row in judgement["objectives"]) else None,
+        "_lives": collected.samples if any(row.get("failing") for row in judgement["objectives"]) else None,
     }
     with run.phase("report"):
         report = host.call("report", arguments)
