@@ -79,6 +79,17 @@
   tasks:
     - name: Run and report
       block:
+        # Another controller's run has its lock only there. A resumed series may hold that lock itself.
+        - name: Check that no load test uses the cluster
+          ansible.builtin.include_role:
+            name: warren.load.cluster
+            tasks_from: manager_lock
+            rolespec_validate: false
+            apply: {check_mode: true, tags: [always]}
+          vars:
+            cluster_locking: {state: present, run_id: series}
+          when: lookup('warren.load.cluster').lock_host != '' and not (ansible_check_mode or lookup('warren.load.cluster').resume)
+
         - name: Run the load tests
           warren.load._series:
             <<: *options

@@ -22,9 +22,8 @@ from ..plugin_utils.actions.argument_specs import documented_spec
 from ..plugin_utils.actions.controlling import ControllerAction
 from ..plugin_utils.actions.playbook_process import cleaning_up_after_playbook
 from ..plugin_utils.ansible_glue.ansible_compat import load_extra_vars, vars_of_play
-from ..plugin_utils.compare import sizes, thresholds
-from ..plugin_utils.compare.reports import one_set, two_sets
-from ..plugin_utils.compare.reports.set_report import SetReport, printed_lines, write_all
+from ..plugin_utils.compare import thresholds
+from ..plugin_utils.compare.reports.set_report import printed_lines, write_all
 from ..plugin_utils.compare.thresholds import Threshold
 from ..plugin_utils.deploy import wheels
 from ..plugin_utils.display.wording import display_path
@@ -32,22 +31,26 @@ from ..plugin_utils.plan.scenario_files import ScenarioError
 from ..plugin_utils.qualify import overall_verdict, part_namespaces, parts, scorecard
 from ..plugin_utils.qualify.part_results import read_part, spoiled_parts
 from ..plugin_utils.report import junit
+from ..plugin_utils.report.command import record_typed
 from ..plugin_utils.report.model import Report
 from ..plugin_utils.report.reports import PAGE
 from ..plugin_utils.report.screen import COLUMNS, show
 from ..plugin_utils.results import sudo_owner
+from ..plugin_utils.results.plain_data import plain
+from ..plugin_utils.results.redaction import collect_secrets
 from ..plugin_utils.results.results_error import ResultsError, reporting_damaged_results
 from ..plugin_utils.results.run_folders import write
 from ..plugin_utils.run import cluster_lookup
 from ..plugin_utils.run.state import Result
-from ..plugin_utils.series import launch, method, request
+from ..plugin_utils.series import launch, method, reporting, request
 from ..plugin_utils.series.children import SCENARIO, Children, own_objective_ids, planned_variables
 from ..plugin_utils.series.display import SeriesDisplay
 from ..plugin_utils.series.driver import Driver, RunSpec, SeriesProgress
 from ..plugin_utils.series.extension import run_extended
 from ..plugin_utils.series.inputs import changed_inputs, inputs
-from ..plugin_utils.series.large_rounds import ROUNDS, SIZES, LargeRounds, omissions
+from ..plugin_utils.series.large_rounds import ROUNDS, SIZES, LargeRounds
 from ..plugin_utils.series.launch import Launcher, Supervisors
+from ..plugin_utils.series.migration import Ending
 from ..plugin_utils.series.record import (
     DEFAULT_RUNS,
     MAX_ROUNDS,
@@ -59,7 +62,7 @@ from ..plugin_utils.series.record import (
     Series,
 )
 from ..plugin_utils.series.round_host import RoundHost, install_libraries
-from ..plugin_utils.series.round_runner import DEFAULTS, TRACES, Rounds
+from ..plugin_utils.series.round_runner import DEFAULTS, Rounds
 from ..plugin_utils.series.side_by_side import SideBySide, has_pending_rounds
 from ..plugin_utils.settings.declarations import PREFIX
 from ..plugin_utils.settings.model import RunningNode, Settings
@@ -109,13 +112,17 @@ class ActionModule(ControllerAction):
             return {"changed": False}
 
         cluster = cluster_lookup.derive(task_vars, self._templar, self._loader)
+        self._progress = SeriesDisplay(given.kind)
+        self._secrets = collect_secrets(task_vars, self._templar.template)
+        if not (cluster["resume"] or self._task.check_mode):  # a resumed series first waits for its own runs
+            self._refuse_if_in_use(cluster, task_vars)
         running = [*cluster["running"], *t.cast(list[RunningNode], options["running"])]
         if cluster["_network"]["running"]:
             labels = {} if cluster["_network"]["kept"] else {"run": "yes"}
             running.append({"node": "sandbox", "name": "sandbox", "pid": 0, "labels": labels})
         request.check_cluster(given.kind, cluster, running)
         has_leftovers = {node.get("labels", {}).get("run") for node in running} == {"yes"}
-        if cluster["local"] and not (self._task.check_mode or wheels.are_installed(cluster["requirements"])):
+        if not (self._task.check_mode or (cluster["local"] and wheels.are_installed(cluster["requirements"]))):
             # Each run would otherwise try to fetch them, and fail in the same way.
             call = functools.partial(self._call, task_vars)
             install_libraries(call, cluster, (task_vars, self._templar, self._loader))
@@ -132,7 +139,7 @@ class ActionModule(ControllerAction):
         series = self._open_series(cluster, given, playbook, variables, task_vars)
         typed = cluster_lookup.extra_var_settings(task_vars, self._templar, self._loader)
         request.check_duration((given.runs or 1) * (len(programs) or 1), cluster, typed)
-        display = SeriesDisplay(given.kind)
+        display = self._progress
         load = str(variables.get("warren_load_scenario_file") or cluster["scenario_file"] or playbook)
         setup = self._derive_setup(cluster, programs, task_vars)
         variables |= setup.manager_limit
@@ -149,7 +156,7 @@ class ActionModule(ControllerAction):
         if self._task.check_mode:
             return {"changed": False, "green": True}
 
-        with _launcher(playbook, series, cluster, display, children, variables) as launcher:
+        with self._launcher(playbook, series, cluster, children, variables, task_vars) as launcher:
             if has_leftovers:
                 launcher.remove_left_nodes(programs["base"].variables() if programs else {})
             if series.method == SIDE_BY_SIDE:
@@ -160,8 +167,12 @@ class ActionModule(ControllerAction):
                 verify = _verifier(t.cast(Children, children), playbook, lambda _side: variables)
                 driver = Driver(series, programs, launcher, display.say, verify=verify)
                 stop_reason = run_extended(series, given.threshold, driver.run, display.say)
+            new_program = plain(programs["new"].settings(), secrets=self._secrets) if programs else {}
+            ending = series.end(
+                Ending(threshold=str(given.threshold), stop_reason=stop_reason, new_program=new_program)
+            )
         with reporting_damaged_results(series.folder):
-            report = _build_report(series, given.threshold, stop_reason, programs.get("new"))
+            report = reporting.report(series, ending)
             show(printed_lines(report, display_path(series.folder / PAGE)))
             write_all(report, series.folder)
             return _publish(series, report)
@@ -215,7 +226,7 @@ class ActionModule(ControllerAction):
             self._check_unchanged(
                 series, identity, [children.plan(SCENARIO, variables) for variables in part_vars.values()]
             )
-        display = SeriesDisplay(series.kind)
+        display = self._progress
         overlapping = parts.can_overlap(series.pending())
         why_in_turn = part_namespaces.obstacle(cluster, children) if overlapping else ""
         for line in parts.plan_lines(plan, series.pending(), why_in_turn):
@@ -233,7 +244,7 @@ class ActionModule(ControllerAction):
         for name, isolation in isolations.items():
             part_vars[name] = {**part_vars[name], "warren_load_cluster": isolation.cluster}
         read = functools.cache(functools.partial(read_part, series))
-        with _launcher(SCENARIO, series, cluster, display, children, {}) as launcher:
+        with self._launcher(SCENARIO, series, cluster, children, {}, task_vars) as launcher:
             if has_leftovers:
                 launcher.remove_left_nodes({})
             part_namespaces.remove_folders(cluster, series.folder)
@@ -248,11 +259,49 @@ class ActionModule(ControllerAction):
                 alone=parts.ALONE,
                 spoiled=lambda: spoiled_parts(list(map(read, series.attempts))),
             ).run()
+            series.end(Ending(plan=plan.stored()))
         with reporting_damaged_results(series.folder):
             card = scorecard.report(series, plan)
             show(scorecard.lines(card, display_path(series.folder / PAGE), COLUMNS))
             scorecard.write_all(card, series.folder)
             return _publish(series, card)
+
+    def _refuse_if_in_use(self, cluster: Settings, task_vars: dict[str, object]) -> None:
+        """Raise ResultsError if a live run has locked the cluster. Its nodes look like those of a killed one."""
+        lock: Result = {"path": cluster["lock_file"], "runs_dir": f"{cluster['dir']}/runs", "cluster": cluster["name"]}
+        result = self._call(task_vars, "_run_lock", lock | {"run_id": "series"}, check_mode=True)
+        if result.get("failed"):
+            raise ResultsError(str(result.get("msg")))
+
+    @contextlib.contextmanager
+    def _launcher(
+        self,
+        playbook: str,
+        series: Series,
+        cluster: Settings,
+        children: Children | None,
+        variables: dict[str, object],
+        task_vars: dict[str, object],
+    ) -> Iterator[Launcher]:
+        """Store and lock a series, and yield the launcher for its runs."""
+        disposable = cluster["sandbox"] and not (cluster["kept_nodes"] or cluster["_network"]["kept"])
+        display, series.command, series.ending = self._progress, record_typed(self._secrets), None
+        if not cluster["resume"]:
+            series.save()
+        display.say(f"to continue after an interruption, add -e resume={series.folder.name}")
+        with (
+            cleaning_up_after_playbook(),
+            _lock_series(series, display) as lock,
+            contextlib.closing(display),
+            Supervisors[SeriesProgress]() as supervisors,
+        ):
+            if cluster["resume"]:
+                self._refuse_if_in_use(cluster, task_vars)
+            own_cluster = series.kind != "repeat" or disposable
+            jobs, logs = children.jobs if children else None, display_path(series.folder / "logs")
+            farewell = f"interrupted. The cleanup is still running, and writes to {logs}"
+            with display.unless_completed(farewell) if series.method != SIDE_BY_SIDE else contextlib.nullcontext():
+                yield Launcher(playbook, series.folder, jobs, variables, own_cluster, display, lock, supervisors)
 
     def _children(self, cluster: Settings, task_vars: dict[str, object]) -> Children:
         if tags := launch.ignored_tags(context.CLIARGS, list(self._task.tags)):
@@ -273,8 +322,10 @@ class ActionModule(ControllerAction):
         arguments: Result,
         python: str = "",
         on_status: Callable[[Result], None] | None = None,
+        *,
+        check_mode: bool = False,
     ) -> Result:
-        action = nested.load(self, module, arguments)
+        action = nested.load(self, module, arguments, check_mode=check_mode)
         action.on_status = on_status
         return nested.run(action, task_vars | ({"ansible_python_interpreter": python} if python else {}))
 
@@ -365,11 +416,6 @@ def _check_threshold(threshold: Threshold, series: Series, playbook: str, cluste
         threshold.check_names(own_objective_ids(playbook, cluster, scope), per_step=True)
 
 
-def _method_text(series: Series) -> str:
-    manner = "side by side" if series.method == SIDE_BY_SIDE else "one after the other"
-    return f"{manner}, because {series.reason}" if series.method else ""
-
-
 def _plan(series: Series, load: str, obstacles: list[method.SideBySideObstacle]) -> Iterator[str]:
     """Yield the lines that announce what the series will run."""
     runs = pluralize(series.runs, "run")
@@ -386,7 +432,7 @@ def _plan(series: Series, load: str, obstacles: list[method.SideBySideObstacle])
         labels = all_of([size.label for size in LargeRounds.of(series)])
         yield f"then {ROUNDS} rounds each with {labels}: about 6 more minutes"
     if series.method == SEQUENTIAL:
-        yield _method_text(series)
+        yield reporting.method_text(series)
     if obstacles:
         yield f"to compare side by side, which is faster and finds more, {method.remedy(obstacles)}"
 
@@ -396,33 +442,6 @@ def _verifier(
 ) -> Callable[[RunSpec, Results], str]:
     """Return a function that checks a run against its plan. ``variables_of`` gives a side's or a part's variables."""
     return lambda spec, results: children.mismatch(playbook, {**variables_of(spec.side), **spec.variables}, results)
-
-
-@contextlib.contextmanager
-def _launcher(
-    playbook: str,
-    series: Series,
-    cluster: Settings,
-    display: SeriesDisplay,
-    children: Children | None,
-    variables: dict[str, object],
-) -> Iterator[Launcher]:
-    """Store and lock a series, and yield the launcher for its runs."""
-    disposable = cluster["sandbox"] and not (cluster["kept_nodes"] or cluster["_network"]["kept"])
-    if not cluster["resume"]:
-        series.save()
-    display.say(f"to continue after an interruption, add -e resume={series.folder.name}")
-    with (
-        cleaning_up_after_playbook(),
-        _lock_series(series, display) as lock,
-        contextlib.closing(display),
-        Supervisors[SeriesProgress]() as supervisors,
-    ):
-        own_cluster = series.kind != "repeat" or disposable
-        jobs = children.jobs if children else None
-        farewell = f"interrupted. The cleanup is still running, and writes to {display_path(series.folder / 'logs')}"
-        with display.unless_completed(farewell) if series.method != SIDE_BY_SIDE else contextlib.nullcontext():
-            yield Launcher(playbook, series.folder, jobs, variables, own_cluster, display, lock, supervisors)
 
 
 @contextlib.contextmanager
@@ -443,31 +462,6 @@ def _lock_series(series: Series, display: SeriesDisplay) -> Iterator[int]:
         yield lock
     finally:
         os.close(lock)
-
-
-def _build_report(
-    series: Series, threshold: Threshold, stop_reason: str, new: request.SideProgram | None = None
-) -> SetReport:
-    sides = [series.results(side) for side in SIDES[series.kind]]
-    if series.kind == "repeat":
-        return one_set.report(sides[0], error=stop_reason)
-    return two_sets.report(
-        sides[0],
-        sides[1],
-        threshold,
-        error=stop_reason,
-        same_settings=True,
-        series=series.folder.name,
-        method=_method_text(series),
-        traces=series.folder / TRACES,
-        new_program=new.settings() if new else {},
-        omissions=list(omissions(series)),
-        sizes=[
-            sizes.judge(rounds.results(), threshold)
-            for rounds in LargeRounds.of(series)
-            if rounds.batch.series.attempts
-        ],
-    )
 
 
 def _publish(series: Series, report: Report) -> dict[str, object]:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Regenerate a run's reports, or create them for a killed run. Documented in plugins/modules/render.py."""
+"""Regenerate stored reports, or create them for a killed run. Documented in plugins/modules/render.py."""
 
 from __future__ import annotations
 
@@ -14,13 +14,14 @@ from ..module_utils.records.measurement import text_at
 from ..plugin_utils.actions.argument_specs import documented_spec
 from ..plugin_utils.ansible_glue.variables import EVALUATED
 from ..plugin_utils.paths import results_home
+from ..plugin_utils.qualify import reopening
 from ..plugin_utils.report import reports
 from ..plugin_utils.report.command import relocate
 from ..plugin_utils.report.junit import MISSING
 from ..plugin_utils.report.screen import show
 from ..plugin_utils.results.loader import load
 from ..plugin_utils.results.results_error import reporting_damaged_results
-from ..plugin_utils.results.run_folders import find_run, write
+from ..plugin_utils.results.run_folders import find_run, run_folder, write
 from ..plugin_utils.run import service_values
 from ..plugin_utils.run.end import unfinished
 from ..plugin_utils.settings import other_account
@@ -39,6 +40,10 @@ class ActionModule(ReportAction):
         killed_folder = unfinished.find(Path(home), str(options["run"]))
         if killed_folder:
             return self._report_killed_run(killed_folder, task_vars)
+        if folder := reopening.find(run_folder(home, ""), str(options["run"])):
+            opened = reopening.open_folder(folder, write=not self._task.check_mode)
+            show(opened.lines)
+            return {"changed": bool(opened.files), "results_path": str(folder), "files": opened.files, **opened.outcome}
         path = find_run(home, str(options["run"]))
         document = load(path)
         with reporting_damaged_results(path):

@@ -18,6 +18,7 @@ description:
   - The verdict comes from the stored results. Nothing is measured or judged again.
   - If a run was killed before it wrote its results, the module builds them from the run's journal and samples, which
     must be on the task's host. Such results are marked as incomplete, with the verdict V(error).
+  - It also opens the folder of a scorecard, a comparison or a repeated load test.
   - An existing C(junit.xml) is not overwritten, because the file that the run wrote has more information, such as
     unreachable hosts.
   - Runs on the controller and needs no cluster. If the run may have been killed, delegate the task to the generator.
@@ -34,6 +35,7 @@ options:
     description:
       - The run to report. Give a run id, V(latest), V(previous) (the run before the latest), or the path of its folder
         or C(results.json).
+      - For a series, give its id, its path, V(latest-qualify), V(latest-ab) or V(latest-repeat).
     type: str
     default: latest
 """

@@ -14,13 +14,14 @@ from ...module_utils.judge.conclusion import decide, worst_first
 from ...module_utils.judge.model import RunVerdict
 from ...module_utils.text.units import all_of, pluralize
 from ..measure.faults.write_check import met_deletes
+from ..report.command import repeating
 from ..report.model import Problem
-from ..results.model import program_of
+from ..results.model import RunCommand, program_of
 from ..series.record import Series
 from .answers import Answer, answers
 from .failures import failures
 from .machine_needs import named
-from .part_problems import command_for, merged, of_part, with_one_command
+from .part_problems import merged, of_part, with_one_command
 from .part_results import PartResult, no_cluster_came_up, read_part, spoiled_parts
 from .parts import POWER_CUT, Qualification
 from .scores import FAILED, NOT_TESTED, PASSED, RowState, Score, scores
@@ -39,14 +40,14 @@ class OverallVerdict(t.NamedTuple):
 def judge(series: Series, plan: Qualification) -> OverallVerdict:
     in_plan_order = sorted(series.attempts, key=lambda attempt: series.position(attempt.side))
     parts = [read_part(series, attempt) for attempt in in_plan_order]
-    parts = [_with_way_out(part, parts) if part.host_error else part for part in parts]
+    parts = [_with_way_out(part, parts, series.command) if part.host_error else part for part in parts]
     unstarted = {part.name for part in plan.parts} - {part.name for part in parts}
     for name, reason in spoiled_parts(parts).items():
         plan = plan.without(name, reason) if name in unstarted else plan
     failed = failures(parts)
     rows = scores(plan, parts, failed)
     found = answers(plan, parts)
-    problems = [*merged(parts, failed), *_gaps(parts, rows, found)]
+    problems = [*merged(parts, failed, series.command), *_gaps(parts, rows, found, series.command)]
     # The parts share a machine, so what made one of them invalid has disturbed the whole scorecard.
     order = worst_first(disturbed=True)
     problems = with_one_command(sorted(problems, key=lambda problem: order.index(problem.verdict)))
@@ -56,12 +57,12 @@ def judge(series: Series, plan: Qualification) -> OverallVerdict:
     return OverallVerdict(parts, rows, problems, verdict, green, found, reason)
 
 
-def _with_way_out(part: PartResult, parts: Sequence[PartResult]) -> PartResult:
+def _with_way_out(part: PartResult, parts: Sequence[PartResult], recorded: RunCommand) -> PartResult:
     """Add the command for the parts that the machine can run."""
     remaining = [other.name for other in parts if not other.host_error]
     if not remaining:
         return part
-    command = command_for(remaining)
+    command = repeating(recorded, part=",".join(remaining))
     problems = [
         dataclasses.replace(problem, advice="To run only the other parts", command=command) for problem in part.problems
     ]
@@ -76,18 +77,20 @@ def outcome_text(part: PartResult) -> str:
     return f"{part.verdict}, with {pluralize(len(defects), 'known defect')}" if defects and part.green else part.verdict
 
 
-def _gaps(parts: Sequence[PartResult], rows: Sequence[Score], found: Sequence[Answer]) -> Iterator[Problem]:
+def _gaps(
+    parts: Sequence[PartResult], rows: Sequence[Score], found: Sequence[Answer], command: RunCommand
+) -> Iterator[Problem]:
     """Yield the problems that no part has by itself."""
     for row in rows:
         if row.owed and (row.part is None or row.part.green):
             problem = Problem("not judged", f"The row {row.check.label} was not tested, because {row.reason}.")
-            yield of_part(problem, row.part.name if row.part else row.check.parts[0])
+            yield of_part(problem, row.part.name if row.part else row.check.parts[0], command)
     for answer in found:
         if answer.owed and (answer.part is None or answer.part.green):
             status = "is listed as fixed, but was" if answer.listed else "was"
             title = f"The defect {answer.defect.id} {status} not tested: {answer.note}."
             problem = Problem("not judged", title, effects=[f"See {answer.defect.reference}."])
-            yield of_part(problem, answer.part.name) if answer.part else problem
+            yield of_part(problem, answer.part.name, command) if answer.part else problem
     if len({program_of(part.run.document).get("sha256") for part in parts if part.run} - {None, ""}) > 1:
         yield Problem("error", "The program changed between the parts.", advice="Run again, and leave its file alone.")
 

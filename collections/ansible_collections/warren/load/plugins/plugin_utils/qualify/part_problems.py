@@ -9,10 +9,9 @@ import dataclasses
 from collections.abc import Iterator, Sequence
 
 from ...module_utils.text.units import all_of
-from ..ansible_glue import command_line
+from ..report.command import repeating
 from ..report.model import Problem
-from ..settings.declarations import setting_of
-from ..settings.follow_up import RISKY
+from ..results.model import RunCommand
 from .failures import RowFailure
 from .part_results import PartResult
 from .parts import HYBRID, SERVICES, WORKER
@@ -24,19 +23,12 @@ _CONTROLS = {
 }
 
 
-def command_for(names: Sequence[str]) -> str:
-    """Return the command that runs these parts anew."""
-    command = command_line.typed().without_secrets()
-    variables = {name: value for name, value in command.variables.items() if setting_of(name) not in RISKY}
-    return dataclasses.replace(command, variables=variables).setting(part=",".join(names)).text()
-
-
-def of_part(problem: Problem, part: str) -> Problem:
+def of_part(problem: Problem, part: str, command: RunCommand) -> Problem:
     """Return a copy of the problem with the part's name in its title, and with the command that repeats the part."""
-    return dataclasses.replace(problem, title=f"{part}: {problem.title}", repeat=command_for([part]))
+    return dataclasses.replace(problem, title=f"{part}: {problem.title}", repeat=repeating(command, part=part))
 
 
-def merged(parts: Sequence[PartResult], failures: Sequence[RowFailure] = ()) -> Iterator[Problem]:
+def merged(parts: Sequence[PartResult], failures: Sequence[RowFailure], command: RunCommand) -> Iterator[Problem]:
     """Yield the problems of all parts. One that several parts have is yielded for the first, and names the others."""
     by_cause: dict[object, list[tuple[Problem, str]]] = {}
     firsts: list[Problem] = []
@@ -53,16 +45,18 @@ def merged(parts: Sequence[PartResult], failures: Sequence[RowFailure] = ()) -> 
         if others:
             names = all_of(list(dict.fromkeys(other_name for _problem, other_name in others)))
             also = f"The {'parts' if others[1:] else 'part'} {names} failed in the same way."
-            yield of_part(dataclasses.replace(problem, effects=[*problem.effects, also]), name)
+            yield of_part(dataclasses.replace(problem, effects=[*problem.effects, also]), name, command)
         elif name in _CONTROLS and problem.verdict == "fail" and _CONTROLS[name][0] in green_parts:
             control, difference = _CONTROLS[name]
             also = f"The part {control} passed with {difference}."
-            yield of_part(dataclasses.replace(problem, effects=[*problem.effects, also]), name)
+            yield of_part(dataclasses.replace(problem, effects=[*problem.effects, also]), name, command)
         else:
-            yield of_part(problem, name)
+            yield of_part(problem, name, command)
 
 
 def _share_cause(first: Problem, second: Problem) -> bool:
+    if first.verdict == second.verdict == "error":
+        return first.title == second.title
     return bool(first.cause_key and second.cause_key and first.cause_key.is_shared_by(second.cause_key))
 
 

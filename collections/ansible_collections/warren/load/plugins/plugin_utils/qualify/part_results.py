@@ -20,6 +20,7 @@ from ..ansible_glue import shell
 from ..display.wording import display_path
 from ..measure.processes.kept import managers
 from ..report import wording
+from ..report.command import relocate
 from ..report.content import run_problems
 from ..report.model import Problem
 from ..results.loader import load
@@ -89,6 +90,7 @@ def read_part(series: Series, attempt: Attempt) -> PartResult:
     try:
         if attempt.run:
             document = load(folder / "results.json")
+            relocate(document, folder)
             can_show_leaks = _can_show_leaks(document)
             migrate_part(attempt.side, document)
             run = excuse(document)

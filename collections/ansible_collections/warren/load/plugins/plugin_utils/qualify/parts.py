@@ -31,6 +31,7 @@ from ..run import cluster_lookup
 from ..run.run import Run
 from ..run.task_variables import Variables
 from ..series.display import PART_WIDTH
+from ..series.migration import StoredPlan
 from ..series.record import Series
 from ..settings import unused
 from ..settings.declarations import PREFIX, SETTINGS
@@ -107,6 +108,21 @@ class Qualification:
     """The parts that the user chose, if that leaves any out."""
     untestable: Mapping[str, str] = dataclasses.field(default_factory=dict)
     """Why no part can decide a defect that is listed as fixed, by its id."""
+
+    @classmethod
+    def restored(cls, stored: StoredPlan) -> Qualification:
+        """Return a plan that is good for judging the parts, but not for running them."""
+        parts = [Part(name, "", tests=tuple(tests)) for name, tests in stored["tests"].items()]
+        return cls(parts, stored["obstacles"], stored["fixed"], tuple(stored["only"]), stored["untestable"])
+
+    def stored(self) -> StoredPlan:
+        return {
+            "tests": {part.name: list(part.tests) for part in self.parts},
+            "obstacles": dict(self.obstacles),
+            "fixed": list(self.fixed),
+            "only": list(self.only),
+            "untestable": dict(self.untestable),
+        }
 
     def without(self, name: str, reason: str) -> Qualification:
         """Return the plan in which the part cannot run, for a reason that came up later."""

@@ -19,12 +19,15 @@ from ..display.blocks import Note, Section, Table
 from ..display.columns import WIDTH, Line, clean, pad, width, with_command, wrap
 from ..display.wording import display_path
 from ..report import reports, wording
-from ..report.banner import logs_lines, problem_lines, render, summary_lines
+from ..report.banner import command_lines, logs_lines, problem_lines, render, summary_lines
+from ..report.command import repeating
 from ..report.html.layout import report_page
 from ..report.junit import current_suite
+from ..report.known_defects import with_example
 from ..report.model import CaseState, JUnitCase, Report
 from ..report.problem_text import MAX_EVIDENCE
 from ..results import node_logs
+from ..results.model import RunCommand
 from ..results.plain_data import encode
 from ..results.run_folders import write
 from ..series.record import Series
@@ -75,7 +78,9 @@ def report(series: Series, plan: Qualification) -> Scorecard:
         state = "failure" if verdict == "fail" else "error"
     texts = [warning.sentence for warning in warnings]
     gate = JUnitCase(GATE, "The build is sound", state, series.seconds, verdict, output="\n".join(texts))
-    cases = [*map(_case, rows), *map(_answer_case, found), with_blocks(gate, reason, problems)]
+    cases = [_case(row, series.command) for row in rows]
+    cases += [_answer_case(answer, series.command) for answer in found]
+    cases.append(with_blocks(gate, reason, problems))
     return Scorecard(
         title="Warren Scorecard",
         subject=_subject(parts, series.seconds),
@@ -92,6 +97,7 @@ def report(series: Series, plan: Qualification) -> Scorecard:
             *_defect_sections(plan, parts, found),
         ],
         suite=current_suite(cases, green=green, verdict=verdict),
+        command=repeating(series.command, warren_load_seed=series.seed),
         rows=rows,
         answers=answers,
         offers=next_steps,
@@ -171,7 +177,7 @@ def _answer_state(answer: Answer) -> RowState:
 
 
 def _evidence_text(answer: Answer) -> str:
-    return f"{answer.note}; for example, {answer.example}" if answer.example else answer.note
+    return with_example(answer.note, answer.example)
 
 
 def _answer_sections(answers: Sequence[Answer], next_steps: Sequence[tuple[str, str]]) -> Iterator[Section]:
@@ -257,8 +263,8 @@ def _sections(
     ]
 
 
-def lines(card: Scorecard, path: str, columns: int = WIDTH) -> list[Line]:
-    """Return the scorecard for a terminal."""
+def lines(card: Scorecard, path: str, columns: int = WIDTH, *, whole: bool = False) -> list[Line]:
+    """Return the scorecard for a terminal. The ``whole`` one also has the command that repeats it."""
     rows = [row for row in card.rows if row.reason != NO_CLUSTER]
     left_out = len(card.rows) - len(rows)
     summary = f"{_SIGNS[NOT_TESTED]} {pluralize(left_out, 'row was', 'rows were')} not tested, because {NO_CLUSTER}."
@@ -272,6 +278,7 @@ def lines(card: Scorecard, path: str, columns: int = WIDTH) -> list[Line]:
         [line for text in card.caveats for line in with_command(text, "", "", columns, "mark")],
         list(_answer_lines(card.answers, columns)),
         [line for text, option in card.offers for line in with_command(text, option, "", columns)],
+        list(command_lines(card.command)) if whole else [],
         [[("Verdict: ", ""), (card.headline, card.style)], *with_command(card.sentence, "", "  ", columns)],
     ]
     title, *body = summary_lines(card.title, blocks, columns)
@@ -323,28 +330,26 @@ def _unwrapped(text: str, columns: int) -> list[str]:
     return [text.rstrip()] if width(text.rstrip()) <= columns else wrap(text, columns, "", "    ")
 
 
-def _case(row: Score) -> JUnitCase:
+def _case(row: Score, command: RunCommand) -> JUnitCase:
     state = _CASE_STATES.get(row.state, "error" if row.owed else "skipped")
-    case = JUnitCase(
-        ROWS, f"{row.check.id}: {row.check.junit_name}", state, row.part.seconds if row.part else 0.0, row.state
-    )
+    case = JUnitCase(ROWS, f"{row.check.id}: {row.check.junit_name}", state, kind=row.state)
     message = "" if row.state == PASSED else f"{row.state}: {row.reason}"
-    case = _with_problems(case, message, row.part)
+    case = _with_problems(case, message, row.part, command)
     return dataclasses.replace(case, output=", limit ".join(filter(None, _target_cells(row))) or row.measured or "")
 
 
-def _answer_case(answer: Answer) -> JUnitCase:
+def _answer_case(answer: Answer, command: RunCommand) -> JUnitCase:
     state = _CASE_STATES.get(_answer_state(answer), "error" if answer.owed else "skipped")
-    seconds, evidence = answer.part.seconds if answer.part else 0.0, _evidence_text(answer)
-    case = JUnitCase(ANSWERS, f"{answer.defect.id}: The known defect is absent", state, seconds, answer.state)
-    case = _with_problems(case, "" if answer.state == ABSENT else f"{answer.state}: {evidence}", answer.part)
+    evidence = _evidence_text(answer)
+    case = JUnitCase(ANSWERS, f"{answer.defect.id}: The known defect is absent", state, kind=answer.state)
+    case = _with_problems(case, "" if answer.state == ABSENT else f"{answer.state}: {evidence}", answer.part, command)
     return dataclasses.replace(case, output=evidence if answer.state == ABSENT else "")
 
 
-def _with_problems(case: JUnitCase, message: str, part: PartResult | None) -> JUnitCase:
+def _with_problems(case: JUnitCase, message: str, part: PartResult | None, command: RunCommand) -> JUnitCase:
     """Return the case with its message, and with the part's problems if it is red."""
     is_red = case.state in ("failure", "error")
-    problems = [of_part(problem, part.name) for problem in part.problems] if part and is_red else []
+    problems = [of_part(problem, part.name, command) for problem in part.problems] if part and is_red else []
     return with_blocks(case, message, with_one_command(problems))
 
 
@@ -397,9 +402,10 @@ def _part_data(part: PartResult, home: Path) -> dict[str, object]:
     }
 
 
-def write_all(card: Scorecard, folder: Path) -> None:
-    """Write the scorecard in every format. Raises ResultsError."""
-    files = reports.text_files(card, render(lines(card, display_path(folder / reports.PAGE))))
+def write_all(card: Scorecard, folder: Path) -> list[str]:
+    """Write the scorecard in every format, and return the names of the files. Raises ResultsError."""
+    files = reports.text_files(card, render(lines(card, display_path(folder / reports.PAGE), whole=True)))
     files |= {"summary.json": encode(card.summary), reports.PAGE: report_page(card, folder)}
     for name, content in files.items():
         write(folder / name, content)
+    return list(files)

@@ -64,7 +64,7 @@ def report_lines(report: Report, path: str = "", label: str = "Report:") -> list
         _advice(report),
         _findings(report),
         section_lines(Section("environment", "Environment", report.environment)) if report.environment else (),
-        _command(report.command),
+        command_lines(report.command),
         _verdict(report, path, label),
     ]
     lines = [rule, *wrapped(report.terminal_title or report.title, "  ", style="title"), rule]
@@ -260,7 +260,7 @@ def _findings(report: Report) -> Iterator[Line]:
             yield from with_command(because, command, "    ", style="dim")
 
 
-def _command(command: str) -> Iterator[Line]:
+def command_lines(command: str) -> Iterator[Line]:
     if command:
         yield [("Repeat the Run:", "")]
         yield from ([(f"  {line}", "")] for line in shell.continued(clean(command), WIDTH - 2))

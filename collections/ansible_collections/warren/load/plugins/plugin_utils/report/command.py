@@ -13,7 +13,8 @@ import typing as t
 from pathlib import Path
 
 from ...module_utils.records import defaults
-from ...module_utils.text.masking import is_secret
+from ...module_utils.text.masking import NOTHING_KNOWN, Secrets, is_secret
+from ...module_utils.text.secret_values import REMOVED
 from ..ansible_glue import command_line, shell
 from ..display.wording import display_path
 from ..explain.findings.evidence import CLEANUP, PROFILE_VIEW, REAL_WORKERS, Finding
@@ -32,6 +33,8 @@ _SETUP = (CLUSTER - {"scale"}) | {"allow_foreign", "container_memory", "image", 
 _HOLLOW = {"workers", "worker_kind", "repairs", "heartbeats", "clock_factor", "costs", "defects"}
 _WITHOUT_HOSTS = {"port_base", "endpoint"}  # the settings of a cluster that has no hosts for workers
 _PATHS = ("_file", "_dir", "_directory", "_archive", "binary", "wheels")  # how the names of settings for paths end
+_PATH_ARGUMENTS = ("base_binary", "new_binary", "playbook", "base", "new")
+_ARGUMENTS = (*_PATH_ARGUMENTS, "base_binary_sha256", "new_binary_sha256", "part", "runs", "threshold")
 _SANDBOX = "inventories/sandbox"
 
 
@@ -64,18 +67,45 @@ def record(inventory: t.Iterable[str], extra_vars: t.Mapping[str, object]) -> Ru
         if defect := defect_of(str(run_settings.get(f"{PREFIX}scenario_file"))):  # only qualify.yml runs a reproducer
             typed, run_settings = series, {**command_line.with_home(settings(series.variables)), "part": defect}
     variables = {name: value for name, value in typed.variables.items() if name.startswith(prefixes)}
+    variables |= referenced(variables | run_settings, inline_vars) | (disabled if needs_files else {})
+    sources = [display_path(Path(source)) for source in inventory]
+    return _as_record(dataclasses.replace(typed, inventory=sources, variables=variables), run_settings)
+
+
+def record_typed(secrets: Secrets = NOTHING_KNOWN) -> RunCommand:
+    """Return the command of a series or a comparison. Like that of a run, it has no variable of the user's own."""
+    typed = command_line.typed().without_secrets()
+    ours = {
+        name: value
+        for name, value in typed.variables.items()
+        if (setting_of(name) or name in _ARGUMENTS or name.startswith(("ansible_", "@")))
+        and setting_of(name) not in RISKY
+    }
+    variables = {
+        name: value if secrets.without_values(str(value)) == str(value) else REMOVED
+        for name, value in (ours | referenced(ours, typed.variables)).items()
+    }
+    return _as_record(dataclasses.replace(typed, variables=variables), {})
+
+
+def _as_record(typed: shell.PlaybookCommand, run_settings: dict[str, object]) -> RunCommand:
     recorded: RunCommand = {
         "playbooks": list(typed.playbooks),
-        "inventory": [display_path(Path(source)) for source in inventory],
+        "inventory": list(typed.inventory),
         "settings": run_settings,
         "options": list(typed.options),
-        "variables": variables | referenced(variables | run_settings, inline_vars) | (disabled if needs_files else {}),
+        "variables": dict(typed.variables),
         "folder": caller_folder(),
         "root": os.geteuid() == 0,
     }
     if state_home := shell.shell().state_home:
         recorded["state_home"] = state_home
     return recorded
+
+
+def repeating(recorded: RunCommand, **variables: object) -> str:
+    """Return the shell command that repeats a result of record_typed() from here, with more variables."""
+    return _from_record(recorded).setting(**variables).text(sudo=recorded.get("root") or None)
 
 
 def command(run: RunInfo) -> str:
@@ -143,7 +173,7 @@ def offered(finding: Finding, run: RunInfo) -> Finding:
     elif finding.offer == PROFILE_VIEW:
         arguments = {
             **finding.arguments,
-            "file": display_path(Path(_from_here(finding.arguments.get("file", ""), run))),
+            "file": display_path(Path(_from_here(finding.arguments.get("file", ""), run.get("command")))),
         }
         text = shell.PlaybookCommand([shell.playbook("profile-view")], variables=arguments).text()
     elif finding.offer == REAL_WORKERS:
@@ -187,17 +217,20 @@ def _needs_root(run: RunInfo) -> bool | None:
 
 
 def _recorded(run: RunInfo) -> shell.PlaybookCommand:
-    """Return a run's command, with paths that are valid in the current folder."""
-    recorded = run.get("command") or _derive_command(run)
+    return _from_record(run.get("command") or _derive_command(run))
+
+
+def _from_record(recorded: RunCommand) -> shell.PlaybookCommand:
+    """Return a command with paths that are valid in the current folder."""
     variables = {
-        f"@{_from_here(name[1:], run)}" if name.startswith("@") else name: (
-            _from_here(value, run) if isinstance(value, str) and setting_of(name).endswith(_PATHS) else value
+        f"@{_from_here(name[1:], recorded)}" if name.startswith("@") else name: (
+            _from_here(value, recorded) if isinstance(value, str) and _is_path(name) else value
         )
         for name, value in (recorded.get("variables", {}) | recorded["settings"]).items()
     }
-    inventory = [_from_here(str(source), run) for source in recorded["inventory"]]
+    inventory = [_from_here(str(source), recorded) for source in recorded["inventory"]]
     return shell.PlaybookCommand(
-        [_playbook(_from_here(str(path), run)) for path in recorded["playbooks"]],
+        [_playbook(_from_here(str(path), recorded)) for path in recorded["playbooks"]],
         [shell.starter_file(source) if source == _SANDBOX else source for source in inventory],
         variables,
         recorded.get("options", []),
@@ -205,9 +238,13 @@ def _recorded(run: RunInfo) -> shell.PlaybookCommand:
     )
 
 
-def _from_here(path: str, run: RunInfo) -> str:
-    """Return how to name, in the current folder, a path that was given to a run."""
-    folder = run["command"].get("folder", "") if "command" in run else ""
+def _is_path(variable: str) -> bool:
+    return variable in _PATH_ARGUMENTS or setting_of(variable).endswith(_PATHS)
+
+
+def _from_here(path: str, recorded: RunCommand | None) -> str:
+    """Return how to name, in the current folder, a path that was given to a command."""
+    folder = recorded.get("folder", "") if recorded else ""
     original = Path(folder, path)
     # A program's name may hold {arch}, and so need not exist.
     exists = os.path.exists(original.parent if "{" in original.name else original)

@@ -39,6 +39,10 @@ def sentences(document: Results) -> Iterator[tuple[str, str]]:
         yield f"Known defects absent: {', '.join(unlisted_absent)}. To fail a run in which one returns, add", option
 
 
+def with_example(note: str, example: str | None) -> str:
+    return f"{note}; for example, {example}" if example else note
+
+
 def section(document: Results) -> Iterator[Entry]:
     rows, fixed = document["measurements"].defects, document["run"].get("fixed", [])
     seen, absent, untested = _by_state(document)
@@ -48,7 +52,7 @@ def section(document: Results) -> Iterator[Entry]:
     for label, names in (("Seen", seen), ("Absent", absent)):
         if names:
             yield fact(label, ", ".join(names))
-            yield from (fact(f"  {name}", rows[name].note) for name in names)
+            yield from (fact(f"  {name}", with_example(rows[name].note, rows[name].example)) for name in names)
     if unlisted_absent := [name for name in absent if name not in fixed]:
         yield fact("To Fail on a Relapse", f"-e warren_load_fixed={','.join([*fixed, *unlisted_absent])}")
     if untested:

@@ -170,6 +170,8 @@ class Report:
     """The playbook that renders the HTML page again."""
     footer: str = ""
     suite: Suite = dataclasses.field(default_factory=Suite)
+    command: str = ""
+    """The command that repeats it."""
 
     # The remaining fields are set only in the report of a single run.
     run_id: str = ""
@@ -191,6 +193,5 @@ class Report:
     anatomy: Table | None = None
     slowest: Table | None = None
     environment: tuple[Fact, ...] = ()
-    command: str = ""
     command_recorded: bool = False
     """False if the command was derived from the results, and may lack the inventory and settings."""

@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils.records.shapes import load
+from ..results.model import RunCommand
 
 
 class StoredAttempt(t.TypedDict):
@@ -15,6 +16,25 @@ class StoredAttempt(t.TypedDict):
     run: str
     error: str
     seconds: float
+
+
+class StoredPlan(t.TypedDict):
+    """The plan of a scorecard. The class Qualification explains the keys."""
+
+    tests: dict[str, list[str]]  # by part
+    obstacles: dict[str, str]
+    fixed: list[str]
+    only: list[str]
+    untestable: dict[str, str]
+
+
+class Ending(t.TypedDict, total=False):
+    """What the report of a series needs besides its runs."""
+
+    plan: StoredPlan
+    threshold: str
+    stop_reason: str
+    new_program: dict[str, object]  # the variables that name the new build of a comparison
 
 
 class SeriesFile(t.TypedDict):
@@ -32,6 +52,8 @@ class SeriesFile(t.TypedDict):
     sized_by: list[str]
     min_rounds: int
     overlap: float
+    command: RunCommand | None
+    ending: Ending | None
 
 
 def migrate(saved: t.Mapping[str, object]) -> SeriesFile:
@@ -43,5 +65,7 @@ def migrate(saved: t.Mapping[str, object]) -> SeriesFile:
         "sized_by": [],  # up to release 0.10
         "min_rounds": 6,  # up to release 0.5
         "overlap": 0.0,  # up to release 0.7, the parts of a scorecard ran one after the other
+        "command": None,  # up to release 0.10
+        "ending": None,  # up to release 0.10
     }
     return load(SeriesFile, {**before_these_keys, **saved})

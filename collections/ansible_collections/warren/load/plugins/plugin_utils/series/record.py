@@ -11,19 +11,21 @@ import datetime
 import random
 import secrets
 import statistics
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from pathlib import Path
 
 from ...module_utils.records import shapes
 from ...module_utils.text import untrusted
 from ..compare.sets import RunSet, read_set
+from ..report.command import record_typed, relocate
 from ..results.loader import load
+from ..results.model import RunCommand
 from ..results.plain_data import encode
 from ..results.results_error import ResultsError, damaged
 from ..results.run_folders import point_latest, prepare, series_folder, write
 from ..results.stored_files import read_json
 from ..settings.declarations import SETTINGS
-from .migration import migrate
+from .migration import Ending, migrate
 
 SCHEMA = 1
 FILE = "series.json"
@@ -70,6 +72,7 @@ class Series:
     without a method is sequential.
     ``sizes`` names the large rounds that follow the small ones, and ``sized_by`` the options that ruled them out.
     ``overlap`` is the number of seconds that were saved because parts ran at the same time.
+    ``command`` is the last one that started or resumed it. ``ending`` is None until that has made its last run.
     """
 
     folder: Path
@@ -84,6 +87,8 @@ class Series:
     sized_by: list[str] = dataclasses.field(default_factory=list)
     min_rounds: int = MIN_ROUNDS
     overlap: float = 0.0
+    command: RunCommand = dataclasses.field(default_factory=record_typed)
+    ending: Ending | None = None
 
     @classmethod
     def new(cls, home: Path, kind: str, runs: int | None, seed: int | None, identity: dict[str, object]) -> Series:
@@ -93,7 +98,7 @@ class Series:
 
     @classmethod
     def find(cls, home: Path, kind: str, name: str) -> Series:
-        """Load a series by its id, its path, or ``latest``. Raises ResultsError."""
+        """Load the series to resume by its id, its path, or ``latest``. Raises ResultsError."""
         folders = (
             [series_folder(home, f"latest-{kind}")] if name == "latest" else [home / name, Path(name).expanduser()]
         )
@@ -102,23 +107,28 @@ class Series:
             recent = ", ".join(sorted((file.parent.name for file in home.glob(f"{kind}-*/{FILE}")), reverse=True)[:3])
             remedy = f"name one of {recent}" if recent else "leave it out"
             raise ResultsError(f"resume is {name!r}, but {home} has no such series of {kind}.yml: {remedy}.")
+        return cls.read(path.parent, [kind])
+
+    @classmethod
+    def read(cls, folder: Path, kinds: Collection[str] = tuple(SIDES)) -> Series:
+        """Load the series in ``folder``, which must be of one of ``kinds``. Raises ResultsError."""
+        path = folder / FILE
         try:
             content = shapes.load(dict[str, object], read_json(path))
-            if (content.get("schema", SCHEMA), content.get("kind", kind)) != (SCHEMA, kind):
+            if content.get("schema", SCHEMA) != SCHEMA or ("kind" in content and content["kind"] not in list(kinds)):
                 raise ResultsError(
-                    f"{path} is from another playbook or a later release: resume it with the playbook and release "
-                    "that started it."
+                    f"{path} is from another playbook or a later release: use the playbook and release that started it."
                 )
             saved = migrate(content)
         except OSError as error:
-            raise ResultsError(f"{path} cannot be read ({error.strerror}): leave out resume.") from error
+            raise ResultsError(f"{path} cannot be read ({error.strerror}): name another series.") from error
         except untrusted.TooLarge as error:
             raise ResultsError(str(error)) from error
         except ValueError as error:
             raise damaged(path, error) from error
         return cls(
-            path.parent.resolve(),
-            kind,
+            folder.resolve(),
+            saved["kind"],
             saved["given_runs"] and int(saved["given_runs"]),
             int(saved["seed"]),
             saved["identity"],
@@ -129,6 +139,8 @@ class Series:
             saved["sized_by"],
             min_rounds=int(saved["min_rounds"]),
             overlap=saved["overlap"],
+            command=saved["command"] or record_typed(),
+            ending=saved["ending"],
         )
 
     def part(self, name: str, rounds: int) -> Series:
@@ -136,7 +148,7 @@ class Series:
         folder = self.folder / LARGE / name
         if (folder / FILE).is_file():
             return self.find(folder.parent, self.kind, name)
-        return Series(folder, self.kind, rounds, self.seed, self.identity, method=self.method)
+        return Series(folder, self.kind, rounds, self.seed, self.identity, method=self.method, command=self.command)
 
     @property
     def _is_part(self) -> bool:
@@ -154,6 +166,12 @@ class Series:
         write(self.folder / FILE, encode({"schema": SCHEMA, **fields}))
         if not self._is_part:
             point_latest(self.folder, f"latest-{self.kind}")
+
+    def end(self, ending: Ending) -> Ending:
+        """Store what the report needs besides the runs, and return it."""
+        self.ending = ending
+        self.save()
+        return ending
 
     @property
     def at_once(self) -> int:
@@ -257,6 +275,8 @@ class Series:
                 loaded = read_set([self.folder / side / attempt.run / "results.json"] if attempt.run else [])
             except ResultsError as error:
                 loaded = RunSet(errors=[attempt.error or error.problem])
+            for document in (*loaded.documents, *loaded.broken):
+                relocate(document, self.folder / side / attempt.run)
             if attempt.error and not loaded.errors:
                 loaded = RunSet(errors=[attempt.error])
             runs += dataclasses.replace(loaded, logs=dict.fromkeys(loaded.errors, self.log(index, side)))

@@ -36,6 +36,7 @@ def series(stored, tmp_path, monkeypatch):
     monkeypatch.setattr(power_loss, "machine_obstacle", lambda: None)
     monkeypatch.setattr(sandbox_network, "machine_obstacle", lambda: None)
     monkeypatch.setattr(machine_needs, "of_outage", lambda: None)
+    monkeypatch.setattr(_series.ActionModule, "_refuse_if_in_use", lambda *_arguments: None)
     monkeypatch.setattr(launch.Supervisors, "start", Mock(side_effect=AssertionError("a part was started")))
     folder = shutil.copytree(stored, tmp_path / "results" / stored.name, ignore=shutil.ignore_patterns(*REPORTS))
     (tmp_path / "warren").write_bytes(PROGRAM)

@@ -36,6 +36,7 @@ VARIABLES = {
 @pytest.fixture
 def series(tmp_path, monkeypatch):
     """A copy of the series without its reports, and the two programs that it compared."""
+    monkeypatch.setattr(_series.ActionModule, "_refuse_if_in_use", lambda *_arguments: None)
     monkeypatch.setenv("HOME", str(tmp_path))
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))  # root would otherwise find the machine's own sandbox
     for side in ("base", "new"):

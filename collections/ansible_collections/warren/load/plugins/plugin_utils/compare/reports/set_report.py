@@ -153,8 +153,8 @@ def summary(report: SetReport, path: str, columns: int = WIDTH) -> list[Line]:
     return [*lines, [(f"Report: {clean(path)}", "")]] if path else lines
 
 
-def write_all(report: SetReport, folder: Path) -> None:
-    """Write the report in every format, and the exports of its runs. Raises ResultsError."""
+def write_all(report: SetReport, folder: Path) -> list[str]:
+    """Write the report in every format, and the exports of its runs. Return the former's names. Raises ResultsError."""
     files = reports.text_files(report, render(report_lines(report, display_path(folder / reports.PAGE))))
     files |= {name: page.encode("utf-8", "replace") for name, page in report.pages.items()}
     files |= {"summary.json": encode(dict(report.summary)), reports.PAGE: report_page(report, folder)}
@@ -162,6 +162,7 @@ def write_all(report: SetReport, folder: Path) -> None:
     for name, content in files.items():
         write(folder / name, content)
     write_exports(folder, report.documents)
+    return list(files)
 
 
 def _runs_section(sides: Mapping[str, RunSet], *, verdicts: bool = True) -> Section:

@@ -38,7 +38,7 @@ class Playbook:
 
     def __init__(self, folder):
         self.folder, self.typed, self.said, self.jobs = folder, {}, [], []
-        self.cleanup_code, self.settings = 0, {}
+        self.cleanup_code, self.settings, self.answers = 0, {}, {"_run_lock": {}}
         self.obstacles = [method.SideBySideObstacle("this machine has one core", "use a larger one")]
 
     def run(self, kind, *, check=False, resume="", **arguments):
@@ -59,6 +59,9 @@ class Playbook:
         except KeyboardInterrupt:
             return INTERRUPTED
 
+    def call(self, _variables, module, _arguments, **_options):
+        return self.answers[module]
+
     def start(self, key, job, *_unused):
         self.key = key
         self.jobs.append(job)
@@ -75,6 +78,7 @@ def playbook(tmp_path, monkeypatch):
     for module in (_series, cluster_lookup, public_variables):
         monkeypatch.setattr(module, "load_extra_vars", lambda _loader: playbook.typed)
     monkeypatch.setattr(machine_needs, "of_outage", lambda: None)
+    monkeypatch.setattr(_series.ActionModule, "_call", playbook.call)
     monkeypatch.setattr(_series.RoundHost, "obstacles", lambda _self: playbook.obstacles)
     monkeypatch.setattr(_series.SideBySide, "run", Mock(side_effect=KeyboardInterrupt))
     monkeypatch.setattr(_series.SeriesDisplay, "say", playbook.said.append)
@@ -99,9 +103,21 @@ def test_ab_refuses_a_single_binary_and_names_its_own_options(playbook, setting,
 def test_a_series_is_refused_once_if_the_engines_libraries_cannot_be_had(playbook, monkeypatch, tmp_path, kind):
     monkeypatch.setattr(wheels, "_installed_version", lambda _name: "")
     refusal = {"failed": True, "msg": "There is no package index."}
-    monkeypatch.setattr(_series.ActionModule, "_call", lambda *_arguments: refusal)
+    playbook.answers["_python_libraries"] = refusal
     assert playbook.run(kind) == refusal
     assert (playbook.jobs, list(tmp_path.iterdir())) == ([], [])
+
+
+@pytest.mark.parametrize("resumes", [False, True])
+@pytest.mark.parametrize("kind", list(ARGUMENTS))
+def test_the_nodes_of_a_live_run_are_not_taken_for_those_of_a_killed_one(playbook, kind, resumes):
+    if resumes:
+        assert playbook.run(kind) == INTERRUPTED
+        playbook.jobs.clear()
+    nodes = [{"node": "manager-1", "name": "manager-1", "pid": 1, "labels": {"run": "yes"}}]
+    playbook.answers["_run_lock"] = {"failed": True, "msg": "Cluster sandbox is in use."}
+    assert playbook.run(kind, running=nodes, resume="latest" * resumes) == playbook.answers["_run_lock"]
+    assert (playbook.jobs, [line for line in playbook.said if "killed" in line]) == ([], [])
 
 
 @pytest.mark.parametrize("kind", ["ab", "qualify"])

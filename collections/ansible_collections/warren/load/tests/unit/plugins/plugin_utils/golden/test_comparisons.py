@@ -15,15 +15,13 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.action._series import _build_report
 from ansible_collections.warren.load.plugins.plugin_utils.compare import sizes
 from ansible_collections.warren.load.plugins.plugin_utils.compare.profiles.profile_gains import Gain, Gains
 from ansible_collections.warren.load.plugins.plugin_utils.compare.reports import set_report, two_sets
-from ansible_collections.warren.load.plugins.plugin_utils.compare.thresholds import Threshold
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
+from ansible_collections.warren.load.plugins.plugin_utils.series import reporting
 from ansible_collections.warren.load.plugins.plugin_utils.series.driver import STOPPED
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import Series
-from ansible_collections.warren.load.plugins.plugin_utils.series.request import SideProgram
 
 CASES = Path(__file__).with_name("comparisons")
 
@@ -44,7 +42,7 @@ def test_summary(name, tmp_path, monkeypatch):
     series = Series.find(home, "ab", next(home.glob("ab-*")).name)
 
     stopped = STOPPED.format(2) if series.pending() else ""
-    report = _build_report(series, Threshold(), stopped, SideProgram("new_binary", "bin/warren"))
+    report = reporting.report(series, {"stop_reason": stopped, "new_program": {"warren_load_binary": "bin/warren"}})
     text = render(set_report.summary(report, f"results/{series.id}/report.html")) + "\n"
     if os.environ.get("UPDATE_GOLDEN"):
         (CASES / f"{name}.txt").write_text(text, encoding="utf-8")

@@ -28,6 +28,8 @@ from ansible_collections.warren.load.tests.support.scorecards import CASES, OBST
 @pytest.fixture
 def stored(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
+    (tmp_path / "playbooks").mkdir()
+    (tmp_path / "playbooks/qualify.yml").touch()
     typed = shell.PlaybookCommand(
         ["playbooks/qualify.yml"], variables={"warren_load_binary": "bin/warren", "resume": "latest"}
     )
@@ -392,7 +394,12 @@ def test_one_part_does_not_call_the_build_sound(green):
     card = green.card()
     assert [case.state for case in card.suite.cases if case.name == "The build is sound"] == ["skipped"]
     assert card.summary["known_defects"] == ["placement", "orphans", "records", "manager-outage"]
-    assert {case.seconds for case in card.suite.cases} == {green.series.attempts[0].seconds}
+
+
+def test_the_times_of_the_junit_cases_add_up_to_that_of_the_scorecard(green):
+    green.series.overlap = 100.0
+    total = sum(attempt.seconds for attempt in green.series.attempts) - 100.0
+    assert sum(case.seconds for case in green.card().suite.cases) == pytest.approx(total)
 
 
 @pytest.mark.parametrize(

@@ -245,5 +245,5 @@ def test_a_series_that_cannot_be_read_is_not_resumed(tmp_path, monkeypatch):
     series = Bench(tmp_path).series
     series.save()
     monkeypatch.setattr(record.untrusted, "read_file", deny)
-    with pytest.raises(ResultsError, match=r"cannot be read \(Permission denied\): leave out resume"):
+    with pytest.raises(ResultsError, match=r"cannot be read \(Permission denied\): name another series"):
         Series.find(tmp_path, "ab", series.folder.name)

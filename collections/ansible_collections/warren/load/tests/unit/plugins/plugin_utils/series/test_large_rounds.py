@@ -12,14 +12,14 @@ import json
 import pytest
 
 from ansible_collections.warren.load.plugins.action import compare as compare_action
-from ansible_collections.warren.load.plugins.action._series import _build_report, _plan
+from ansible_collections.warren.load.plugins.action._series import _plan
 from ansible_collections.warren.load.plugins.plugin_utils.compare import sets
 from ansible_collections.warren.load.plugins.plugin_utils.compare.history.folder import read_runs
 from ansible_collections.warren.load.plugins.plugin_utils.compare.reports import set_report
 from ansible_collections.warren.load.plugins.plugin_utils.compare.thresholds import Threshold, parse
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
-from ansible_collections.warren.load.plugins.plugin_utils.series import record
+from ansible_collections.warren.load.plugins.plugin_utils.series import record, reporting
 from ansible_collections.warren.load.plugins.plugin_utils.series import round_runner as rounds_module
 from ansible_collections.warren.load.plugins.plugin_utils.series.large_rounds import SIZES
 from ansible_collections.warren.load.plugins.plugin_utils.series.side_by_side import has_pending_rounds
@@ -79,7 +79,7 @@ def compare(tmp_path):
 
 def finish(comparison, threshold=None):
     stopped = comparison.run(threshold)
-    return _build_report(comparison.series, threshold or Threshold(), stopped)
+    return reporting.report(comparison.series, {"threshold": str(threshold or Threshold()), "stop_reason": stopped})
 
 
 def printed(report):
@@ -252,7 +252,7 @@ def test_a_broken_build_gets_no_large_rounds_and_the_summary_says_so(compare):
 def test_the_summary_says_why_large_clusters_did_not_run(compare, fields, reason):
     series = dataclasses.replace(compare(()).series, **fields)
     series.save()
-    report = _build_report(record.Series.find(series.folder.parent, "ab", "latest"), Threshold(), "It stopped.")
+    report = reporting.report(record.Series.find(series.folder.parent, "ab", "latest"), {"stop_reason": "It stopped."})
     assert f"! The large clusters did not run, because {reason}." in printed(report)
 
 
