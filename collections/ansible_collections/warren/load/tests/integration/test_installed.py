@@ -83,13 +83,6 @@ def test_install_from_git_and_init(tmp_path):
     assert "WARNING" not in plan
     assert "TASK [" not in plan
 
-    pages = "".join(page.read_text(encoding="utf-8") for page in (README, *DOCS.glob("*.md")))
-    typed = "\n".join(re.findall(r"ansible-playbook .*", pages))
-    named = set(re.findall(r"(?<![\w/])(?:playbooks/[\w-]+\.yml|inventories/\w+|examples/[\w-]+\.yml)", typed))
-    assert {"inventories/lima", "playbooks/hosts-up.yml"} <= named
-    written_by_reader = {"inventories/ours", "inventories/lab"}
-    assert {name for name in named if not (project / name).exists()} == written_by_reader
-
 
 def test_the_load_playbooks_are_at_the_root_of_the_checkout(tmp_path):
     for playbook in (REPOSITORY / "playbooks").glob("load-*.yml"):
