@@ -179,7 +179,7 @@ from ..module_utils.node.inspection import host
 from ..module_utils.node.processes import identity, warren_nodes
 from ..module_utils.node.processes.targets import Target, find_all
 from ..module_utils.node.system import addresses
-from ..module_utils.records.host_report import Membership, ProcessFacts, ProgramFacts
+from ..module_utils.records.host_report import Membership, ProcessFacts, ProgramFacts, is_hollow
 from ..module_utils.text import untrusted
 
 HANDSHAKE_TIMEOUT = 5.0  # seconds
@@ -211,7 +211,7 @@ def _describe(target: Target, pid: int, program: ProgramFacts | None) -> Process
     data_dir = warren_nodes.data_dir(pid)
     record = identity.running_record(target.pid_file) if target.pid_file else None
     by_address = target.kind == "worker" and record is None and bool(target.api_addresses)
-    return {
+    facts: ProcessFacts = {
         "name": target.name,
         "kind": target.kind,
         "pid": pid,
@@ -225,6 +225,7 @@ def _describe(target: Target, pid: int, program: ProgramFacts | None) -> Process
         "api_addresses": target.api_addresses,
         "only_port_fits": by_address and not warren_nodes.connects_to(pid, target.api_addresses or ()),
     }
+    return facts | {"kind": "other"} if is_hollow(facts) else facts
 
 
 def _membership(pid: int) -> Membership:

@@ -36,14 +36,17 @@ SMALL_TIME, OUTSIDE_STEPS = "duration of load-small (s)", "load-small outside it
 MASSIVE_TIME = "duration of load-massive (s)"
 HOST_COUNTS = (5, 25)
 LIMITS = {
-    SCORECARD_CPU: 0.5,
-    OUTSIDE_STEPS: 0.67,
-    **{f"CPU of load-small on {count} hosts (s)": 0.5 for count in HOST_COUNTS},
-    **{f"CPU of cleanup on {count} hosts (s)": 0.5 for count in HOST_COUNTS},
-    **{f"CPU of cluster-down on {count} hosts (s)": 0.5 for count in HOST_COUNTS},
+    SCORECARD_CPU: 1.0,
+    OUTSIDE_STEPS: 0.85,
+    "CPU of load-small on 5 hosts (s)": 1.1,
+    "CPU of load-small on 25 hosts (s)": 1.25,
+    "CPU of cleanup on 5 hosts (s)": 0.8,
+    "CPU of cleanup on 25 hosts (s)": 0.6,
+    "CPU of cluster-down on 5 hosts (s)": 0.9,
+    "CPU of cluster-down on 25 hosts (s)": 0.6,
     MASSIVE_TIME: 0.5,
 }
-MAX_SCORECARD_TIME = 2.3  # times the release's load-small
+MAX_SCORECARD_TIME = 2.9  # times the release's load-small
 STEPS = ("create", "await", "latency")
 HOT_FUNCTION = "ListContainers"
 

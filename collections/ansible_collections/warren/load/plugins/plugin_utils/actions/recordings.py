@@ -10,6 +10,7 @@ there are some, because Ansible compiles it anew for every host.
 from __future__ import annotations
 
 import abc
+import json
 import re
 import tempfile
 import typing as t
@@ -115,6 +116,8 @@ class RecordingAction(FramedAction):
         super().run(tmp, task_vars)
         result = dict(self._execute_module(task_vars=task_vars))
         fetch_files(self, str((task_vars or {}).get("inventory_hostname") or "the host"), self.replies(result))
+        for key in result.keys() & {"rows", "sites"}:  # Ansible stores only plain dictionaries
+            result[key] = json.loads(json.dumps(result[key]))
         return result
 
     @abc.abstractmethod
