@@ -27,17 +27,16 @@ releases:
           a cluster holds, and what gives out first.'
         - '``history.yml`` charts runs over time, finds change points, and exports
           Go benchmark text, OpenMetrics and CSV.'
-      release_summary: The first numbered release. warren.load starts a Warren
-        cluster, applies load, and judges the results against Warren's published
-        targets. It has load, throughput, soak, leak, fault, scaling and rolling
-        update scenarios, and runs your own. It compares two builds, finds the
-        capacity of a cluster, and reports to the terminal, HTML, Markdown and JUnit.
-        Hosts can be a local sandbox, network namespaces, Lima VMs, AWS, Hetzner or
-        Google Cloud. To upgrade from commit 2c78807 or 7f81323, let running tests
-        finish, install this version, and run ``cleanup.yml`` if a run was
-        interrupted. Once your old clusters are down, delete the ``venv-*`` folders in
-        ``/var/tmp/warren-load`` on the hosts, and in root's
-        ``~/.local/state/warren-load``.
+      release_summary: The first numbered release. warren.load starts a Warren cluster,
+        applies load, and judges the results against Warren's published targets. It
+        has load, throughput, soak, leak, fault, scaling and rolling update scenarios,
+        and runs your own. It compares two builds, finds the capacity of a cluster,
+        and reports to the terminal, HTML, Markdown and JUnit. Hosts can be a local
+        sandbox, network namespaces, Lima VMs, AWS, Hetzner or Google Cloud. To upgrade
+        from commit 2c78807 or 7f81323, let running tests finish, install this version,
+        and run ``cleanup.yml`` if a run was interrupted. Once your old clusters are
+        down, delete the ``venv-*`` folders in ``/var/tmp/warren-load`` on the hosts,
+        and in root's ``~/.local/state/warren-load``.
       security_fixes:
         - In commit 2c78807, other local users could run code as the user of a test
           through ``/var/tmp/warren-load``, the ``netns`` inventory, or the simulator's
@@ -109,11 +108,10 @@ releases:
       release_summary: Every scale runs on Warren v1.6.0 with its defaults. A run
         passes only if the cluster behaved throughout, a failed run names its cause,
         and ``ab.yml`` compares two builds side by side. To upgrade, let running tests
-        finish, install this version, and run ``cleanup.yml`` if a run was
-        interrupted. Then repeat your stored baselines, because the measuring method
-        is now 3. If you keep AWS clusters of one name in several regions, set
-        ``warren_load_all_regions=false``. Otherwise ``hosts-up.yml`` and
-        ``hosts-down.yml`` fail.
+        finish, install this version, and run ``cleanup.yml`` if a run was interrupted.
+        Then repeat your stored baselines, because the measuring method is now 3.
+        If you keep AWS clusters of one name in several regions, set ``warren_load_all_regions=false``.
+        Otherwise ``hosts-up.yml`` and ``hosts-down.yml`` fail.
       security_fixes:
         - '``ab.yml`` and ``repeat.yml`` no longer write the environment and the ``-e``
           options, which can hold secrets, to a temporary file.'
@@ -174,10 +172,10 @@ releases:
           a finding.
         - '``make test`` runs the linters, the unit tests and one load test. ``make
           test-rest`` runs the rest of what CI runs.'
-      release_summary: Runs load every node, judge faults by what Warren did, and show
-        what the load cost. ``ab.yml`` compares eight RPCs by one rule. To upgrade,
-        let running tests finish, install this version, and run ``cleanup.yml`` if a
-        run was interrupted. Then repeat your stored baselines, because the measuring
+      release_summary: Runs load every node, judge faults by what Warren did, and
+        show what the load cost. ``ab.yml`` compares eight RPCs by one rule. To upgrade,
+        let running tests finish, install this version, and run ``cleanup.yml`` if
+        a run was interrupted. Then repeat your stored baselines, because the measuring
         method is now 4.
     fragments:
       - 0.4.0.yml
@@ -246,13 +244,12 @@ releases:
         - The plan and the summary name the tested build. The summary says what each
           fault did, and when a value rests on few samples.
       release_summary: Runs test the build that you asked for, harm no service of
-        yours, and work on 100 real workers. There is a guide each for developers, CI
-        and ops teams. To upgrade, let running tests finish, install this version, and
-        run ``cleanup.yml`` if a run was interrupted. The default comparison now takes
-        about 10 minutes instead of 5, so raise the timeouts of your jobs. Start an
-        interrupted ``ab.yml`` again. If you resume it, it leaves out the large
-        clusters. The measuring method is still 4, so your stored baselines stay
-        valid.
+        yours, and work on 100 real workers. There is a guide each for developers,
+        CI and ops teams. To upgrade, let running tests finish, install this version,
+        and run ``cleanup.yml`` if a run was interrupted. The default comparison now
+        takes about 10 minutes instead of 5, so raise the timeouts of your jobs. Start
+        an interrupted ``ab.yml`` again. If you resume it, it leaves out the large
+        clusters. The measuring method is still 4, so your stored baselines stay valid.
     fragments:
       - 0.5.0.yml
     release_date: '2026-12-31'
@@ -322,13 +319,13 @@ releases:
         finish, install this version (in a checkout, run ``make setup``), and run
         ``cleanup.yml`` if a run was interrupted. Allow the default ``ab.yml`` 20
         minutes. Check any script that reads the summary's wording. If files that
-        belong to root block the update, run ``sudo chown -RhP "$(id -u):$(id -g)" .``
-        in the checkout. Stop a running sandbox with ``cluster-down.yml``, because it
-        occupies the machine's Warren socket. If a CI job uses sudo in a
-        world-writable checkout, copy the recipe in ``docs/guide-ci.md`` again. Create
-        Lima VMs and cloud hosts again, so that they get enough inotify instances. The
-        measuring method is still 4, so your stored baselines stay valid. The runs
-        under Breaking Changes passed before and do not now.
+        belong to root block the update, run ``sudo chown -RhP "$(id -u):$(id -g)"
+        .`` in the checkout. Stop a running sandbox with ``cluster-down.yml``, because
+        it occupies the machine's Warren socket. If a CI job uses sudo in a world-writable
+        checkout, copy the recipe in ``docs/guide-ci.md`` again. Create Lima VMs and
+        cloud hosts again, so that they get enough inotify instances. The measuring
+        method is still 4, so your stored baselines stay valid. The runs under Breaking
+        Changes passed before and do not now.
       security_fixes:
         - The phase ``hold``, as in ``soak.yml``, wrote the ``env`` values of a ``services_file``
           to ``samples/journal.jsonl``, and ``capacity`` did not hide them from Ansible's
@@ -407,13 +404,13 @@ releases:
         - '``make test`` leaves the slow unit tests to ``make test-rest``. The checks
           on other Pythons are in ``make test-long PART=pythons``.'
       release_summary: One command, ``qualify.yml``, says whether a build is sound,
-        and runs catch more builds that are fast because they do less. To upgrade, let
-        running tests finish, install this version (in a checkout, run ``make
-        setup``), and run ``cleanup.yml`` if a run was interrupted. Repeat the
-        baseline runs that you compare with, because the measuring method is now 5.
-        Create Lima VMs again if they need a proxy. In an installed collection, run
-        ``init`` again to get ``qualify.yml``. The runs under Breaking Changes passed
-        before and do not now.
+        and runs catch more builds that are fast because they do less. To upgrade,
+        let running tests finish, install this version (in a checkout, run ``make
+        setup``), and run ``cleanup.yml`` if a run was interrupted. Repeat the baseline
+        runs that you compare with, because the measuring method is now 5. Create
+        Lima VMs again if they need a proxy. In an installed collection, run ``init``
+        again to get ``qualify.yml``. The runs under Breaking Changes passed before
+        and do not now.
     fragments:
       - 0.7.0.yml
     release_date: '2027-01-03'
@@ -579,7 +576,8 @@ releases:
           reads the value that was evaluated at the start.
         - A run writes to a service only by an id that a read has shown under its
           name, and stores no field of anyone else's service.
-        - A scorecard that follows an interrupted one no longer skips the part ``worker``, or refuses to resume.
+        - A scorecard that follows an interrupted one no longer skips the part ``worker``,
+          or refuses to resume.
         - Logs are masked before they are cut, so that no part of a token stays.
         - Playbook ``cluster_down`` stops all that ``cluster_up`` started, without
           its settings.
@@ -616,8 +614,126 @@ releases:
         start. A red run blames the right party, and keeps Warren's logs. Real workers
         start with cgroups v2. To upgrade, let running tests finish, install this
         version (in a checkout, run ``make setup``), and run ``cleanup.yml`` if a
-        run was interrupted. The measuring method is still 5, so your baselines
-        stay valid. Breaking Changes lists the runs whose verdict changes.
+        run was interrupted. The measuring method is still 5, so your baselines stay
+        valid. Breaking Changes lists the runs whose verdict changes.
     fragments:
       - 0.10.0.yml
     release_date: '2027-01-04'
+  0.11.0:
+    changes:
+      breaking_changes:
+        - A CA file or a client certificate implies TLS. For a plaintext cluster,
+          leave them out.
+        - A comparison that ends with ``not enough runs`` or ``invalid`` exits with
+          2. Add runs, raise ``threshold``, or quiet the machine.
+        - A local generator that is no node ignores ``become`` from ansible.cfg and
+          ``--become``. If it needs root, run the playbook with ``sudo``.
+        - A manager that the playbooks start on your host admits only the cluster,
+          its generators and the controller. Install ``nftables`` there, and list
+          other clients in ``warren_load_access_from``, or set that to ``all``.
+        - A playbook with a verdict refuses a setting that it would ignore. That covers
+          one that it cannot use, is empty, lacks its prefix, is given twice, or stands
+          in the environment or on the wrong hosts. Give it once, with ``-e`` or for
+          the group ``all``, or leave it out. Give ``make`` such options in ``ARGS``.
+        - A run fails the new objective ``clean-stop`` if a node panics or hangs when
+          it is stopped. Repair the build, or disable the objective.
+        - A run is ``not judged`` without the profiles that it was asked for, if its
+          churn falls 10 % behind, or if it is resumed after its samplers have ended.
+          Start Warren with ``--enable-pprof``, lower ``churn``, or start a new run.
+        - A run is refused if it cannot read a listed host, finds no Warren there,
+          or cannot watch containers that its scenario ends. Repair the login, install
+          ``ctr``, or leave the host out with ``--limit``.
+        - A run refuses ``warren_load_binary`` together with ``warren_load_endpoint``.
+          Leave one out.
+        - A run refuses an unknown key in a manifest, a kind that gets no service,
+          an objective that it would not judge, and a ``repeat`` that misses a step
+          with ``beside``. Correct the entry that the message names.
+        - A scorecard tests every defect in ``warren_load_fixed``. It is refused or
+          ``not judged`` if the machine cannot run a part, or if a row or a listed
+          defect gets no answer. Install what it names, or list the other parts in
+          ``part``.
+        - An objective's ``target`` without ``acceptable`` is its limit. To keep the
+          old limits, add ``acceptable``.
+        - As root, the sandbox's real managers listen in 198.19.0.0/16. Replace ``127.0.0.1:17000``
+          with the address that ``cluster-status.yml`` shows.
+        - Comparisons and ``resume`` notice any change of the services file. If your
+          services have a ``command``, repeat the base run.
+        - Numeric settings, their products and files have the limits in ``docs/security.md``.
+          Lower the value that the message names.
+        - The GitHub action and the callback ``warren.load.quiet`` disarm workflow
+          commands that your tasks print. Print those in a step of the workflow.
+        - The Python code, role ``load``, the playbook ``run_seen``, and the plugins
+          and entry points that the README listed as plumbing are internal. The lookups
+          ``cluster`` and ``host_keys`` stay. Import a playbook, and put your own
+          tasks in a scenario.
+        - The controller needs Python 3.15, ansible-core 2.22, jmespath, protobuf
+          and google-re2. Run the README's install line with that Python. In place
+          of ``make test-long PART=pythons``, run ``make test-pythons``.
+        - The gate of ``history.yml`` is red if a scenario lost its baseline, or if
+          recent runs cannot be read. It also compares across versions of warren.load.
+          Restore or remove those runs, or accept the change once with ``-e accept=latest``.
+        - The runs of a series load no callback of yours. Read the series' own result
+          instead.
+        - The setting ``warren_load_missing_workers`` no longer excuses a worker that
+          fails on a healthy host. Repair it, or leave its host out with ``--limit``.
+      bugfixes:
+        - A cluster that the playbooks start no longer overwrites the file in ``warren_load_ca_file``.
+        - A comparison no longer blames a slower RPC on the work of the scheduler
+          or of another RPC.
+        - A run without ``warren_load_binary`` no longer takes hollow workers for
+          real ones.
+        - A run writes its results even if what a step returned cannot be used.
+        - A series beside a live run is refused, and one run's teardown removes nothing
+          that another needs.
+        - A wrong address, a lost host, a starved manager or the sandbox's own image
+          no longer fails a sound build.
+        - Connection options count wherever Ansible takes them from, and the controller
+          may be called ``127.0.0.1``.
+        - Half-done fixes of ``placement``, ``lost-updates``, ``rolling-update`` and
+          ``commands`` are no longer certified.
+        - The runs of a series find their parent's plugins, roles and collections,
+          and write plain logs.
+        - The times of the JUnit cases add up to the run's duration.
+      major_changes:
+        - A soak costs the same late as early, and keeps all results of 72 hours.
+        - '``qualify.yml -e part=ID`` tests one known defect, and answers ``seen``
+          or ``absent`` with the evidence.'
+      minor_changes:
+        - A certain miss skips the later steps that it would spoil, unless ``warren_load_give_up``
+          is false.
+        - After an overload, a capacity search tries each smaller size on a new cluster,
+          if the run started the cluster.
+        - Playbooks use less CPU time.
+        - The ``threshold`` of a comparison takes tolerances for single measurements,
+          as in ``5,delete-p50:20``. A default ``ab.yml`` adds runs if it is not decided,
+          and runs its large clusters even after a loss.
+        - The playbook ``report`` opens a scorecard or a comparison, whose reports
+          now have the command that repeats them.
+      release_summary: '``qualify.yml`` tests single known defects, and ``report.yml``
+        opens a copied scorecard or comparison. A run that cannot test what you asked
+        for is refused or red. To upgrade, let running tests finish, install Python
+        3.15 and then this version (in a checkout, run ``make setup``), and run ``cleanup.yml``
+        if a run was interrupted. The measuring method is still 5, so your baselines
+        stay valid. Each breaking change ends with its upgrade step.'
+      removed_features:
+        - The callback name ``quiet``. Use ``warren.load.quiet``.
+        - The choice ``arrivals=uniform``, and the option ``planned_calls`` of module
+          ``throughput``. Use ``constant`` and ``seconds``.
+        - The entry points ``answered``, ``foreign``, ``look``, ``stopped``, ``unused``
+          and ``wiped`` of role ``cluster``. Import a playbook.
+        - The filters ``container_lives``, ``failover``, ``leaks``, ``outcome``, ``over_rounds``,
+          ``resources`` and ``tested_hosts``. Read the measurements from ``results.json``.
+        - The key ``venv`` of the lookup ``cluster``. Use ``libraries_dir``.
+        - The module ``plan``. Run the playbook with ``--check``.
+      security_fixes:
+        - Text from a server can no longer give commands to GitHub's runner, or attach
+          a file to a JUnit report.
+        - The ports of managers, of the sandbox and of namespace hosts are closed
+          to other machines. Repeat ``cluster-up.yml`` for a running manager, and
+          create namespace hosts and those of the Google Cloud recipe again.
+        - The values of a service's ``command`` and ``env`` are masked wherever Warren
+          quotes them. If a command has a password, change it, and delete ``samples/journal.jsonl``
+          from results that you have published.
+    fragments:
+      - 0.11.0.yml
+    release_date: '2027-01-08'
