@@ -139,7 +139,7 @@ def test_the_step_for_github(user):
     job.enter = user.enter(job.workspace)
     use = job.use(step["with"] | {"settings": "part=power-cut"})  # test_workflows.py runs all parts
     assert (use.success, use.outputs["verdict"]) == (True, "pass")
-    use = job.use(step["with"] | {"playbook": "load-small"})  # unlike a green scorecard, it offers commands
+    use = job.use(step["with"] | {"playbook": "load-small"})
     assert (use.success, use.outputs["verdict"]) == (True, "pass")
     assert "The managers are simulated" not in use.summary
     assert str(job.temp) not in use.summary

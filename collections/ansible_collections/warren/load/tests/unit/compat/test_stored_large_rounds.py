@@ -48,6 +48,7 @@ def resume(series, tmp_path):
         "groups": {"all": managers + generators, "managers": managers, "generators": generators},
         "hostvars": {name: {"ansible_connection": "local"} for name in managers + generators},
         "ansible_inventory_sources": record["identity"]["the inventory"],
+        "ansible_connection": "local",
         "ansible_playbook_python": "python3",
         "warren_load_sandbox": True,
         "warren_load_profile": False,
@@ -64,6 +65,7 @@ def estimates(size):
 @pytest.mark.slow
 def test_resuming_it_starts_no_round_and_reports_every_size_the_same(series, tmp_path, monkeypatch):
     monkeypatch.setattr(Rounds, "prepare", Mock(side_effect=AssertionError("a round was started")))
+    monkeypatch.setattr(_series.ActionModule, "_refuse_if_in_use", lambda *_arguments: None)
     assert resume(series, tmp_path)["green"]
     assert_same_comparison(series, STORED)
     sizes, stored = (read_json(folder / "summary.json")["sizes"] for folder in (series, STORED))

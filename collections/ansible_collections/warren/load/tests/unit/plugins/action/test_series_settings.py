@@ -100,6 +100,7 @@ def series(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(VaultSecretsContext, "_current", VaultSecretsContext(SECRETS))
     monkeypatch.setattr(machine_needs, "of_outage", lambda: None)
+    monkeypatch.setattr(_series.ActionModule, "_refuse_if_in_use", lambda *_arguments: None)
     monkeypatch.setattr(_series.RoundHost, "obstacles", lambda _self: [method.SideBySideObstacle("it is a test", "")])
     started = Series(tmp_path, monkeypatch)
     monkeypatch.setattr(launch.Supervisors, "start", started.launch)
