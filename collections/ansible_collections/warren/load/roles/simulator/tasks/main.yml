@@ -1,4 +1,4 @@
 ---
-- name: Install the program of hollow workers and simulated managers
+- name: Install the {{ 'simulator' if simulator_cluster.simulated else 'hollow workers' }}
   warren.load._simulator_archive:
     dest: "{{ simulator_cluster.simulator }}"
