@@ -13,6 +13,7 @@ from pathlib import Path
 
 from ..plugin_utils.actions.argument_specs import documented_spec
 from ..plugin_utils.actions.controlling import ControllerAction
+from ..plugin_utils.actions.task_results import without_records
 from ..plugin_utils.display.wording import display_path
 from ..plugin_utils.profiles import earlier_captures, unpacking
 from ..plugin_utils.profiles import summary as profiles
@@ -55,15 +56,14 @@ class ActionModule(ControllerAction):
         index = profiles.index(rows, notes, analysis, first_create)
         for name, page in analysis.pages.items():
             write(folder / name, page.encode("utf-8"))
-        text = json.dumps(index, indent=1)
         if rows:
-            write(folder / "index.json", f"{text}\n".encode())
+            write(folder / "index.json", (json.dumps(index, indent=1) + "\n").encode("utf-8"))
         if params["show"] and (rows or params["note"]):
             comparison = earlier_captures.comparison_message(rows, earlier) if earlier else ""
             show(profiles.table(index, display_path(folder.absolute()), comparison))
         return {
             "changed": False,
-            "profiles": json.loads(text),  # Ansible stores only plain dictionaries
+            "profiles": without_records(index),
             "goroutine_stacks": list(analysis.stacks),
             "folder": str(folder),
         }

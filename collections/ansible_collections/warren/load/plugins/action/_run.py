@@ -19,6 +19,7 @@ from ..plugin_utils.actions import nested
 from ..plugin_utils.actions.argument_specs import documented_spec
 from ..plugin_utils.actions.playbook_process import playbook_pid
 from ..plugin_utils.actions.progress import ProgressAction
+from ..plugin_utils.actions.task_results import without_records
 from ..plugin_utils.ansible_glue import ansible_compat
 from ..plugin_utils.display.columns import Line
 from ..plugin_utils.report import screen
@@ -63,7 +64,7 @@ class ActionModule(ProgressAction):
         except StageError as error:
             result = {**error.result, "failed": True, "msg": str(error), "phase": error.phase}
             result.pop("unreachable", None)  # Ansible's `rescue` blocks handle failed hosts, not unreachable ones
-        return {"changed": False, **result, **self._task_result_extras}
+        return {"changed": False, **without_records(result), **self._task_result_extras}
 
     def call(self, module: str, arguments: Arguments, *, check_mode: bool = False) -> Result:
         full_arguments = self._with_defaults(module, arguments)

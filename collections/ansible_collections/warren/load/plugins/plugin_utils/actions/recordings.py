@@ -10,7 +10,6 @@ there are some, because Ansible compiles it anew for every host.
 from __future__ import annotations
 
 import abc
-import json
 import re
 import tempfile
 import typing as t
@@ -21,6 +20,7 @@ from ansible.errors import AnsibleError
 from ..results import sudo_owner
 from .fetching import Fetcher
 from .framing import FramedAction
+from .task_results import without_records
 
 if t.TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -116,9 +116,7 @@ class RecordingAction(FramedAction):
         super().run(tmp, task_vars)
         result = dict(self._execute_module(task_vars=task_vars))
         fetch_files(self, str((task_vars or {}).get("inventory_hostname") or "the host"), self.replies(result))
-        for key in result.keys() & {"rows", "sites"}:  # Ansible stores only plain dictionaries
-            result[key] = json.loads(json.dumps(result[key]))
-        return result
+        return without_records(result)
 
     @abc.abstractmethod
     def replies(self, result: dict[str, t.Any]) -> list[ModuleReply]:
