@@ -1,4 +1,6 @@
 ---
-- name: Install the {{ 'simulator' if simulator_cluster.simulated else 'hollow workers' }}
+- name: Install the {{ simulator_purpose }}
   warren.load._simulator_archive:
     dest: "{{ simulator_cluster.simulator }}"
+  vars:
+    simulator_purpose: "{{ 'simulator' if simulator_cluster.simulated else 'hollow workers' }}"
