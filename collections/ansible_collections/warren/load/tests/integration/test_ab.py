@@ -54,7 +54,8 @@ def wait_for_step(place, play, number, step):
 
 
 def strike_in_run(place, play, number, blow):
-    wait_for_step(place, play, number, "create")
+    # A round's log has only the steps that a poll saw, and `create` can end between two polls.
+    wait_for_step(place, play, number, "latency")
     assert play.strike(blow) != 0
     place.wait_until_gone()
     assert place.locks() == []
