@@ -97,7 +97,7 @@ def test_every_objective_is_listed_once_with_its_limits_or_its_meaning() -> None
 @pytest.mark.parametrize(
     ("page", "outputs"),
     [
-        (README, ["scorecards/with-hybrid", "runs/slow-scheduler"]),
+        (README, ["scorecards/defaults", "runs/slow-scheduler"]),
         (COLLECTION / "docs/verdicts.md", ["runs/passing", "runs/workers-stay-unused"]),
         (COLLECTION / "docs/qualify.md", ["scorecards/with-hybrid"]),
     ],
