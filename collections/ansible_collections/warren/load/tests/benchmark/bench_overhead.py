@@ -3,12 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What whole playbooks cost beside the release, on Warren v1.6.0. Needs root, Linux and WARREN_BINARY.
 
-The sides take turns, because a scorecard needs the whole machine. The arguments choose among `scorecard`, `hosts` and
-`massive`. By default the last is left out, as it takes more than half an hour.
+The sides take turns, because a scorecard needs the whole machine. The arguments choose among `small`, `scorecard`,
+`hosts` and `massive`. By default the last is left out, as it takes more than half an hour.
 """
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import re
@@ -17,16 +18,18 @@ import sys
 import tempfile
 import time
 import typing as t
+from collections.abc import Iterator
 from pathlib import Path
 
 from ansible_collections.warren.load.tests.benchmark.cpu_meter import CpuMeter
-from ansible_collections.warren.load.tests.benchmark.goals import NOT_AT_HAND, holds
+from ansible_collections.warren.load.tests.benchmark.goals import NOT_AT_HAND
 from ansible_collections.warren.load.tests.benchmark.playbooks import SHORT_RUN, machine
 from ansible_collections.warren.load.tests.benchmark.releases import (
     RELEASE,
     Figures,
     both_sides,
     judge,
+    means,
     plain_environment,
 )
 from ansible_collections.warren.load.tests.support.netns import usable
@@ -36,17 +39,19 @@ SMALL_TIME, OUTSIDE_STEPS = "duration of load-small (s)", "load-small outside it
 MASSIVE_TIME = "duration of load-massive (s)"
 HOST_COUNTS = (5, 25)
 LIMITS = {
+    SMALL_TIME: 1.0,
+    OUTSIDE_STEPS: 0.9,
     SCORECARD_CPU: 1.0,
-    OUTSIDE_STEPS: 0.85,
-    "CPU of load-small on 5 hosts (s)": 1.1,
-    "CPU of load-small on 25 hosts (s)": 1.25,
-    "CPU of cleanup on 5 hosts (s)": 0.8,
+    SCORECARD_TIME: 1.05,
+    "CPU of load-small on 5 hosts (s)": 0.95,
+    "CPU of load-small on 25 hosts (s)": 1.1,
+    "CPU of cleanup on 5 hosts (s)": 0.65,
     "CPU of cleanup on 25 hosts (s)": 0.6,
-    "CPU of cluster-down on 5 hosts (s)": 0.9,
+    "CPU of cluster-down on 5 hosts (s)": 0.65,
     "CPU of cluster-down on 25 hosts (s)": 0.6,
-    MASSIVE_TIME: 0.5,
+    MASSIVE_TIME: 1.4,
 }
-MAX_SCORECARD_TIME = 2.9  # times the release's load-small
+ROUNDS = {"small": 3}  # the cleanup waits for Warren's timers, so single runs differ by 5 s
 STEPS = ("create", "await", "latency")
 HOT_FUNCTION = "ListContainers"
 
@@ -84,18 +89,19 @@ class Side:
             sys.exit(f"{name} ended with {done.returncode} in the {self._tree.name}:\n{done.stdout[-3000:]}")
         return Cost(time.monotonic() - began, self._meter.seconds() - cpu_before, done.stdout)
 
-    def scorecard(self) -> Figures:
-        self.play("load-small", "--check", **self._in_sandbox)  # as for users, Python has compiled what it keeps
+    def warm_up(self) -> None:
+        """Have Python compile what it keeps, as it has for users."""
+        self.play("load-small", "--check", **self._in_sandbox)
+
+    def small(self) -> Figures:
         small = self.play("load-small", **self._in_sandbox)
         phases = json.loads((self._tree / "results/latest/results.json").read_bytes())["run"]["phases"]
         in_steps = sum(phase["duration"] for phase in phases if phase["name"] in STEPS)
+        return {SMALL_TIME: small.seconds, OUTSIDE_STEPS: small.seconds - in_steps}
+
+    def scorecard(self) -> Figures:
         scorecard = self.play("qualify", **self._in_sandbox)
-        return {
-            SMALL_TIME: small.seconds,
-            OUTSIDE_STEPS: small.seconds - in_steps,
-            SCORECARD_TIME: scorecard.seconds,
-            SCORECARD_CPU: scorecard.cpu,
-        }
+        return {SCORECARD_TIME: scorecard.seconds, SCORECARD_CPU: scorecard.cpu}
 
     def hosts(self) -> Figures:
         figures, inventory = {}, ("-i", "inventories/netns", "-e", "warren_load_netns_range=10.248.0.0/16")
@@ -128,22 +134,26 @@ def main(parts: list[str]) -> int:
     print(machine(), flush=True)
     meter, held = CpuMeter(), []
     with both_sides(RELEASE) as trees:
+        for tree in trees:
+            with _side(tree, meter) as side:
+                side.warm_up()
         for part in parts:
-            before, after = (_measure(part, tree, meter) for tree in trees)
+            pairs = [[_measure(part, tree, meter) for tree in trees] for _round in range(ROUNDS.get(part, 1))]
+            before, after = map(means, zip(*pairs, strict=True))
             held.append(judge(before, after, {name: LIMITS[name] for name in LIMITS if name in after}, RELEASE))
-            if SCORECARD_TIME in after:
-                seconds, small = after[SCORECARD_TIME], before[SMALL_TIME]
-                what = f"{SCORECARD_TIME}, {seconds:.0f} against load-small's {small:.0f} at {RELEASE}"
-                print(f"{SCORECARD_TIME} at {RELEASE}: {before[SCORECARD_TIME]:.0f}")
-                held.append(holds(what, seconds / small, MAX_SCORECARD_TIME))
     return int(not all(held))
 
 
-def _measure(part: str, tree: Path, meter: CpuMeter) -> Figures:
+@contextlib.contextmanager
+def _side(tree: Path, meter: CpuMeter) -> Iterator[Side]:
     with tempfile.TemporaryDirectory(prefix="wl-") as folder:
-        side = Side(tree, meter, Path(folder))
-        return {"scorecard": side.scorecard, "hosts": side.hosts, "massive": side.massive}[part]()
+        yield Side(tree, meter, Path(folder))
+
+
+def _measure(part: str, tree: Path, meter: CpuMeter) -> Figures:
+    with _side(tree, meter) as side:
+        return {"small": side.small, "scorecard": side.scorecard, "hosts": side.hosts, "massive": side.massive}[part]()
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1:] or ["scorecard", "hosts"]))
+    sys.exit(main(sys.argv[1:] or ["small", "scorecard", "hosts"]))

@@ -65,7 +65,7 @@ def compare(
         ThreadPoolExecutor(2 if together else 1, initializer=_pin_to_one_core if one_core else None) as pool,
     ):
         pairs = [tuple(pool.map(_measure_side, sides, range(2))) for _round in range(rounds)]
-    before, after = map(_means, zip(*pairs, strict=True))
+    before, after = map(means, zip(*pairs, strict=True))
     return int(not judge(before, after, limits, release))
 
 
@@ -95,7 +95,7 @@ def judge(before: Figures, after: Figures, limits: Mapping[str, float], release:
     return all(held)
 
 
-def _means(rounds: Sequence[Figures]) -> Figures:
+def means(rounds: Sequence[Figures]) -> Figures:
     return {name: statistics.fmean(figures[name] for figures in rounds) for name in rounds[0]}
 
 
