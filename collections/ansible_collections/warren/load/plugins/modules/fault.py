@@ -22,6 +22,8 @@ description:
     reached the process in O(pid_file). RV(faults) has the result.
   - A process is identified by its pid and start time, so another process that reuses the pid is never touched.
   - A host has one fault at a time, unless O(together) is set.
+  - This module knows only its host. Run M(warren.load.fault_target) first, which refuses a fault that would harm the
+    cluster or your own services.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.reaching
@@ -144,6 +146,10 @@ options:
     type: bool
     default: false
     version_added: 0.7.0
+  _node:
+    description: Private to the collection. How to find a target that has no pid file, because the user started it.
+    type: dict
+    version_added: 0.12.0
 attributes:
   check_mode:
     description: Reports whether it would inject or revert a fault, and does neither.
@@ -227,7 +233,6 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.node.faults import fault_kinds, watchdog
 from ..module_utils.node.faults.kind import FaultError, FaultRequest
-from ..module_utils.node.processes import identity
 from ..module_utils.node.state import state_folder
 from ..module_utils.records import defaults, limits
 
@@ -254,6 +259,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "shares_kernel": {"type": "bool", "default": False},
     "anyway": {"type": "bool", "default": defaults.FAULT_ANYWAY},
     "_final": {"type": "bool", "default": False},
+    "_node": {"type": "dict"},
 }
 SHOWN = ("id", "kind", "run_id", "state", "began", "ended", "seconds", "undone_by", "outcome", "evidence")
 
@@ -268,9 +274,10 @@ class _Result(t.TypedDict, total=False):
 
 def build_request(params: dict[str, t.Any]) -> FaultRequest:
     """Build the fault request from the module's options."""
-    names = {field.name for field in dataclasses.fields(FaultRequest)} - {"name", "final"}
+    names = {field.name for field in dataclasses.fields(FaultRequest)} - {"name", "final", "node"}
     fields = {name: params[name] for name in names if params[name] is not None}
-    return FaultRequest(name=params["target"] or platform.node(), final=params["_final"], **fields)
+    name = params["target"] or platform.node()
+    return FaultRequest(name=name, final=params["_final"], node=params["_node"], **fields)
 
 
 def refusal_reason(params: dict[str, t.Any]) -> str:
@@ -304,7 +311,7 @@ def run(params: dict[str, t.Any], check_mode: bool) -> _Result:
             return {"changed": False, "faults": describe_faults(folder, faults)}
         reason = "" if params["together"] else watchdog.active_fault_error(folder) or ""
         reason = reason or refusal_reason(params)
-        record = identity.running_record(params["pid_file"]) if params["pid_file"] else None
+        record = build_request(params).running_process()
         pid = record.pid if record else 0
         return {
             "changed": False,

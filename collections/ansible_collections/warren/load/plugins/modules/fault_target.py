@@ -17,6 +17,7 @@ description:
   - Fails if the cluster could not recover from the fault. That is the case if the fault would kill the only manager,
     hit the last worker, or leave no majority of the managers. A killed manager still counts as a voter. With TLS,
     it is assumed not to come back, as in v1.6.0.
+  - Also fails if the cluster has services that no load test created, because the fault could stop their containers.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.read_only
@@ -44,7 +45,8 @@ options:
     default: []
   anyway:
     description: >-
-      Whether to choose a target even if the cluster could not recover. The risk is then described in RV(notes).
+      Whether to choose a target even if the cluster has services that no load test created, or could not recover.
+      RV(notes) then says why it could not.
     type: bool
     default: false
   beside:

@@ -56,4 +56,5 @@ class Returned(StepRecord):
     """The result of a step or the cleanup. StepRecord also reads that of preflight, whose ``containers`` are counts."""
 
     containers: RunContainers = ABSENT  # cleanup: the history of the run's containers
+    _foreign_images: Sequence[str] = ABSENT  # cleanup: as in ClusterView
     _earlier: bool = ABSENT  # cleanup: whether the rest of that history is in run_containers.EARLIER_FILE

@@ -42,6 +42,8 @@ class NodeMap:
     """The machines with a containerd that no node uses, but that a hybrid manager or a real worker may have used."""
     places: dict[str, list[str]] = dataclasses.field(default_factory=dict)
     """The machine of each process that was found with a node id, by that id. There should be only one."""
+    unmanaged: dict[str, ProcessFacts] = dataclasses.field(default_factory=dict)
+    """The managers and workers that these playbooks did not start, by the name of the process."""
 
 
 def build(
@@ -162,6 +164,8 @@ def _add_machine(
     node_ids = {f"{name}-worker": name for name in expected_names}
     unseen_ids = [node_ids.get(name, name) for name in absent_workers if name not in replaced_workers]
     node_map.samplers.append(sampler)
+    members = (process for process in found_processes if process["kind"] != "other" and process not in strangers)
+    node_map.unmanaged |= {process["name"]: process for process in members if not process.get("labels")}
     for node in map(node_id, nodes):
         node_map.places.setdefault(node, []).append(host)
         node_map.hosts[node] = host

@@ -31,7 +31,7 @@ from ..plan.selection import PreparedScenario
 from ..settings.cluster import processes
 from ..settings.model import FaultPlan, SamplerConfig, Settings
 from ..settings.user_files import objectives_file
-from . import cluster_lookup, node_map
+from . import cluster_lookup, fault_targets, node_map
 from .listed_hosts import ListedHosts
 from .stage_host import StageError
 from .state import Error, Result, RunState
@@ -283,12 +283,18 @@ class Run:
 
         If no step injects a fault, the setting warren_load_fault_target only affects how the sandbox is set up.
         """
-        return next((self.fault_of(step) for step in self.scenario["steps"] if phase_of(step).injects_fault), None)
+        return next(map(self.fault_of, self.fault_steps), None)
+
+    @property
+    def fault_steps(self) -> list[Step]:
+        """The steps that inject a fault, without their repetitions."""
+        return [step for step in self.scenario["steps"] if phase_of(step).injects_fault and step["round"] == 1]
 
     def fault_of(self, step: Step) -> FaultPlan:
         """Return the plan of a step's fault. It is derived anew, as the ports are known only once the nodes run."""
         changes = step["fault"]["settings"]
-        return cluster_lookup.derive(*self.variables.context, changes)["fault"] if changes else self.settings["fault"]
+        plan = cluster_lookup.derive(*self.variables.context, changes)["fault"] if changes else self.settings["fault"]
+        return fault_targets.with_unmanaged_nodes(plan, self.nodes, self.settings["managers"])
 
     @property
     def has_user_tasks(self) -> bool:

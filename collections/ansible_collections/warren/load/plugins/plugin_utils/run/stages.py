@@ -81,7 +81,11 @@ def check_inputs(run: Run, host: StageHost) -> None:
 def inspect(run: Run, host: StageHost) -> None:
     watch.inspect(run, host)
     worker_hosts.find_registry(run, host)
-    faults.query_targets(run, host)
+
+
+def watch_host(run: Run, host: StageHost, name: str) -> None:
+    faults.query_targets(run, host)  # the targets are known only once all hosts have been inspected
+    watch.watch(run, host, name)
 
 
 def end_steps(run: Run, host: StageHost) -> Result:
@@ -153,7 +157,7 @@ STEP_STAGES: dict[str, Callable[[Run, StageHost, Step], Result | None]] = {
 # These stage functions take the name of the host that the task connects to as their third argument.
 HOST_STAGES: dict[str, Callable[[Run, StageHost, str], None]] = {
     "read_manager_log": start_blame.read_manager_log,
-    "watch": watch.watch,
+    "watch": watch_host,
     "ask_worker": steps.ask_worker,
     "compare_commands": own_commands.compare,
     "kill_victims": kills.kill,

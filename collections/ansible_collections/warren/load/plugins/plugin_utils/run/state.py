@@ -299,6 +299,7 @@ class RunState:
         self.surveyed = FileMapping[HostReport](self.folder / Lifetime.CHECK / "surveyed")  # by host
         self.differences = FileMapping[list[NodeDifference]](self.folder / Lifetime.CHECK / "differences")  # by host
         self.running_workers = FileMapping[Result](self.folder / Lifetime.CHECK / "running-workers")  # labels by host
+        self.resized_workers = FileMapping[bool](self.folder / Lifetime.CHECK / "resized-workers")  # by host
         self.registries = FileMapping[bool](self.folder / Lifetime.CHECK / "registries")  # see find_registry()
         self.firewalls = FileMapping[Result](self.folder / Lifetime.CHECK / "firewalls")  # by manager's host
         self.knocks = FileMapping[dict[str, list[str]]](self.folder / Lifetime.CHECK / "knocks")  # see knocks.send()

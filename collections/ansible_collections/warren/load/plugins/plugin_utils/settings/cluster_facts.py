@@ -342,9 +342,12 @@ def _fault(cluster: ClusterTopology, samplers: list[SamplerConfig], services: in
     rate = public.get("create_rate")
     earlier_errors = set(public.errors)
     why_one_manager = cluster.why_one_manager if cluster.single_manager else ""
-    fault = fault_plans.fault_plan(public, role, node_count, services, rate, cluster.endpoint, why_one_manager)
+    # A manager's host may run workers that the inventory does not list.
+    known_count = node_count if node_count or cluster.ours else None
+    fault = fault_plans.fault_plan(public, role, known_count, services, rate, cluster.endpoint, why_one_manager)
     fault = power_loss.final_unless_restartable(fault, cluster.fixed)
-    fault["candidates"] = fault_plans.candidates(fault, samplers, nodes, cluster.managers, cluster.around.shares_kernel)
+    fault["own_kernel"] = [row["host"] for row in samplers if not cluster.around.shares_kernel(row["host"])]
+    fault["candidates"] = [] if cluster.endpoint else fault_plans.candidates(fault, samplers, nodes, cluster.managers)
     public.errors.extend(fault_plans.restart_errors(fault, cluster.fixed, node_count, simulated=cluster.simulated))
     # Refuse a fault that also hits the generator's host, except in the sandbox, where all nodes share that host.
     if not cluster.sandbox:

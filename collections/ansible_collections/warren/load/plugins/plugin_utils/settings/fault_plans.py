@@ -42,7 +42,7 @@ HOST_WIDE_FAULTS = ("cut", "packet_loss", "clock_step", "memory_pressure")  # fa
 def fault_plan(
     public: Public,
     role: str,
-    node_count: int,
+    node_count: int | None,
     services: int,
     create_rate: float,
     endpoint: str,
@@ -54,7 +54,8 @@ def fault_plan(
 
     Args:
         role: The role of the target node: leader, follower or worker.
-        node_count: The number of workers for a worker fault, or else the number of managers.
+        node_count: The number of workers for a worker fault, or else the number of managers. It is None if only the
+            hosts can tell.
         create_rate: Creates per second. If 0, a rate is chosen so that the creates outlast the fault.
         why_one_manager: The reason why no second manager can join, or "" if one can.
     """
@@ -80,7 +81,7 @@ def fault_plan(
         )
     elif kind == POWER_LOSS and role != "leader":
         public.errors.append(f"The fault `{kind}` hits the only manager: set warren_load_fault_target to leader.")
-    elif kind in UNRESPONSIVE_KINDS and not anyway:
+    elif kind in UNRESPONSIVE_KINDS and not anyway and node_count is not None:
         public.errors.extend(_refusals(role, kind, node_count, count, why_one_manager))
     if seconds > MAX_DURATION:
         public.errors.append(
@@ -115,6 +116,7 @@ def fault_plan(
         "create_rate": create_rate or _fitting_rate(services, fault_end),
         "probe_rate": public.get("probe_rate"),
         "candidates": [],
+        "own_kernel": [],
     }
 
 
@@ -249,7 +251,7 @@ def explain_effects(fault: FaultPlan, fixed: t.Collection[str] = ()) -> list[str
     if fault["kind"] in FATAL:
         notes.append(
             "If these playbooks started the cluster and it stays up, the run repairs it at the end: a killed manager "
-            "joins again with a clean directory, and workers restart."
+            "joins again with a clean directory, and workers restart. A node that you started stays down."
         )
     else:
         notes.append(
@@ -260,11 +262,7 @@ def explain_effects(fault: FaultPlan, fixed: t.Collection[str] = ()) -> list[str
 
 
 def candidates(
-    fault: FaultPlan,
-    samplers: list[SamplerConfig],
-    nodes: t.Mapping[str, str],
-    managers: list[ManagerConfig],
-    shares_kernel: t.Callable[[str], bool],
+    fault: FaultPlan, samplers: list[SamplerConfig], nodes: t.Mapping[str, str], managers: list[ManagerConfig]
 ) -> list[FaultTarget]:
     """Return the nodes that the fault may hit, each with its arguments for the `fault` module.
 
@@ -276,29 +274,43 @@ def candidates(
     for sampler in samplers:
         cluster_dir = posixpath.dirname(posixpath.dirname(sampler["dir"]))
         for process in sampler["processes"]:
-            if process["name"] not in nodes or "pid_file" not in process:
+            if process["name"] not in nodes:
                 continue
             arguments = {
                 **fault["ask"],
                 "kind": fault["kind"],
                 "target": nodes[process["name"]],
-                "pid_file": process["pid_file"],
+                "pid_file": process.get("pid_file"),
                 # Managers connect to each other's API and Raft ports. Workers connect only to the API.
                 "addresses": [*api_addresses, *raft_addresses] if process["name"] in manager_names else api_addresses,
                 "path": "",  # the host knows the process's data folder
-                "shares_kernel": shares_kernel(sampler["host"]),
+                "shares_kernel": sampler["host"] not in fault["own_kernel"],
                 "anyway": fault["anyway"],
                 "together": fault["together"],
             }
             targets.append(
                 {
                     "name": nodes[process["name"]],
+                    "process": process["name"],
                     "host": sampler["host"],
                     "dir": f"{cluster_dir}/faults",
                     "ask": arguments,
                 }
             )
     return targets
+
+
+def found_worker_errors(fault: FaultPlan, workers: int, generator: str) -> t.Iterator[str]:
+    """Yield the errors of a fault on a worker that show only on the hosts. ``workers`` includes hybrid managers."""
+    if not fault["candidates"]:
+        yield (
+            f"Fault `{fault['kind']}` has no worker to hit, because none runs as a process of its own on a listed "
+            "host: list the workers' hosts in the group workers, or set warren_load_fault_target to leader."
+        )
+    elif fault["kind"] in UNRESPONSIVE_KINDS and not fault["anyway"]:
+        yield from _refusals("worker", fault["kind"], workers, fault["count"], "")
+    yield from filter(None, [count_error(fault)])
+    yield from generator_host_errors(fault, generator)
 
 
 def generator_host_errors(fault: FaultPlan, generator: str) -> t.Iterator[str]:

@@ -102,7 +102,8 @@ class ServiceKind(t.TypedDict):
 class FaultTarget(t.TypedDict):
     """A node that the fault may hit."""
 
-    name: str
+    name: str  # a worker's node id, or a manager's name in the inventory
+    process: str  # the name under which it is sampled
     host: str
     dir: str
     ask: dict[str, object]  # the arguments for the `fault` module
@@ -127,6 +128,7 @@ class FaultPlan(t.TypedDict):
     create_rate: float
     probe_rate: float
     candidates: list[FaultTarget]
+    own_kernel: list[str]  # the hosts that do not run on the controller's kernel
 
 
 class Scale(t.TypedDict):

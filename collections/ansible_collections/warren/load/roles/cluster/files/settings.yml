@@ -486,7 +486,7 @@ Permissions:
     incidental: true
     plugin_options: [doc_fragments/connection.follow_unlisted]
   allow_foreign:
-    description: Whether to test a cluster that has services that no load test created.
+    description: Whether to put load on a cluster that has services that no load test created. A fault also needs C(warren_load_fault_anyway).
     type: boolean
     default: false
     incidental: true
@@ -663,8 +663,9 @@ Faults:
     plugin_options: [modules/fault.together]
   fault_anyway:
     description: >-
-      Whether to inject a fault that the cluster cannot recover from, one that hits the generator's host or another Warren, or a
-      V(clock_step) or V(memory_pressure) on hosts that share one machine.
+      Whether to inject a fault beside services that no load test created, whose containers it may stop. Also allows a fault that the
+      cluster cannot recover from, one that hits the generator's host or another Warren, and a V(clock_step) or V(memory_pressure) on
+      hosts that share one machine.
     type: boolean
     default: false
     incidental: true

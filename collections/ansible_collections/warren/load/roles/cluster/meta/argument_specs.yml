@@ -331,7 +331,8 @@ argument_specs:
         type: raw
         default: false
       warren_load_allow_foreign:
-        description: Whether to test a cluster that has services that no load test created. Boolean.
+        description: Whether to put load on a cluster that has services that no load test created. A fault also needs
+          C(warren_load_fault_anyway). Boolean.
         type: raw
         default: false
       warren_load_profile:
@@ -442,8 +443,9 @@ argument_specs:
         type: raw
         default: false
       warren_load_fault_anyway:
-        description: Whether to inject a fault that the cluster cannot recover from, one that hits the generator's host
-          or another Warren, or a V(clock_step) or V(memory_pressure) on hosts that share one machine. Boolean.
+        description: Whether to inject a fault beside services that no load test created, whose containers it may stop.
+          Also allows a fault that the cluster cannot recover from, one that hits the generator's host or another Warren,
+          and a V(clock_step) or V(memory_pressure) on hosts that share one machine. Boolean.
         type: raw
         default: false
       warren_load_fault_loss:

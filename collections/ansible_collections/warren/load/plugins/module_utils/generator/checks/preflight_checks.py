@@ -247,6 +247,15 @@ def _membership_errors(view: ClusterView, required: Requirements) -> Iterator[st
             )
 
 
+def foreign_services_at_risk(hazard: str, names: Sequence[str], *, load_allowed: bool = True) -> str:
+    """Return the refusal of a ``hazard``, such as a fault, on a cluster that has these foreign services."""
+    settings = "warren_load_fault_anyway" if load_allowed else "warren_load_allow_foreign and warren_load_fault_anyway"
+    return (
+        f"{hazard} could stop the containers of {pluralize(len(names), 'service')} that no load test created "
+        f"({truncate_list(names)}): use a cluster without such services, or set {settings} to true to accept that."
+    )
+
+
 def _service_errors(view: ClusterView, required: Requirements) -> Iterator[str]:
     names = view.services_foreign
     if names and not required.allow_foreign:
@@ -319,10 +328,7 @@ def _leftover_warnings(view: ClusterView, run_id: str | None) -> Iterator[str]:
             f"({', '.join(sorted(runs))}): cleanup.yml removes them."
         )
     if foreign_records := (view.container_records or 0) - sum(run.containers for run in view.leftovers.values()):
-        yield (
-            f"The cluster has {pluralize(foreign_records, 'container record')} that no load test created. They are "
-            "left alone."
-        )
+        yield f"The cluster has {pluralize(foreign_records, 'container record')} that no load test created."
 
 
 def _manager_warnings(view: ClusterView, required: Requirements) -> Iterator[str]:

@@ -173,6 +173,7 @@ async def _clean_up(cluster: Cluster, cleanup: Cleanup, options: Options, report
         # Include the containers that appeared during the cleanup, and the deletion times.
         rows = [*reporter.returned.containers.services, *container_report.rows(WholeHistory.of(reporter.journal))]
         reporter.returned.containers.services = list({row.id: row for row in rows}.values())
+        reporter.returned._foreign_images = sorted(cleanup.foreign_images)
     read_back_part = await _read_back(cluster, cleanup, options, reporter)
     if not (options.check_mode or options.discard):
         await _release(cluster, cleanup, options, reporter)

@@ -26,13 +26,14 @@ from collections import Counter
 
 from ...api import call_times
 from ...api.errors import NotFound, WarrenError, is_transient, outcome_is_unknown, text_of
+from ...api.images import fingerprint
 from ...api.schema import message
 from ...api.timers import HEARTBEAT
 from ...api.worker_limits import PURGE_MARK
 from ...node.processes import supervision
 from ...records.digest import digest_of
 from ...records.events import CreateOutcome, Deleted, DeleteSent, Event, ReportsIgnored
-from ...records.run_names import run_id_of_canary, run_id_of_claim, run_id_of_probe, run_id_of_trial
+from ...records.run_names import is_foreign, run_id_of_canary, run_id_of_claim, run_id_of_probe, run_id_of_trial
 from ...text.units import pluralize
 from ..checks import lost_writes
 from ..polling.observing import Observer, in_background
@@ -168,6 +169,7 @@ class Cleanup:
         self.claims: set[str] = set()  # ids of the placeholder services that reserve the cluster for a run
         self.containers_left: dict[str, ContainerRecord] = {}
         self.foreign = Counter[str]()  # the other containers that should run, by node
+        self.foreign_images: set[str] = set()  # the fingerprints of the images of services that no load test created
         self.claim_records = 0  # container records of the reservation placeholder services; should stay 0
         self.failed_once: set[str] = set()  # records that were reported as failed
         self.forced: set[str] = set()  # records that had to be reported as failed again
@@ -249,6 +251,7 @@ class Cleanup:
         self.services.update((service.id, service) for service in services)
         self.services_left = {service.id for service in services}
         foreign_ids = {service.id for service in listed if service.name and not self._options.owns(service.name)}
+        self.foreign_images |= {fingerprint(service.image) for service in listed if is_foreign(service.name)}
         listed_records = await observer.containers()
         self._recall({record.service_id for record in listed_records if not record.service_name})
         created_ids = self._created_ids - foreign_ids

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from typing import NamedTuple, TypedDict
 
 from ...records.measurements.faults import Proof
+from ..processes import identity
 
 
 class InjectionPlan(TypedDict, total=False):
@@ -58,6 +59,14 @@ class MissedFault(NamedTuple):
     remedy: str
 
 
+class NodeSelector(TypedDict):
+    """Selects a manager or worker that the user started. These are the arguments of warren_nodes.find()."""
+
+    kind: str
+    api_addresses: list[str]
+    name: str
+
+
 @dataclass(frozen=True)
 class FaultRequest:
     """A request to inject a fault. Fields that do not apply to the fault's kind are left empty.
@@ -65,7 +74,8 @@ class FaultRequest:
     Attributes:
         name: The target's name, for messages.
         pid_file: The pid file of the target process.
-        pid: The pid that the pid file must contain, or 0 to accept any.
+        node: Takes the place of ``pid_file`` for a target that the user started.
+        pid: The pid that the target must have, or 0 to accept any.
         addresses: The ``host:port`` addresses on which Warren's nodes talk to each other.
         loss: The packet loss, in percent.
         offset: The clock step, in seconds.
@@ -92,6 +102,13 @@ class FaultRequest:
     shares_kernel: bool = False
     anyway: bool = False
     final: bool = False
+    node: NodeSelector | None = None
+
+    def running_process(self) -> identity.PidRecord | None:
+        """Return the target's process, or None if it is not running."""
+        if self.node:
+            return identity.node_record(**self.node)
+        return identity.running_record(self.pid_file) if self.pid_file else None
 
 
 class FaultKind:

@@ -13,7 +13,7 @@ import shutil
 import socket
 import sys
 
-from ..processes import identity
+from ..processes import identity, warren_nodes
 from ..system import commands, process_table
 from . import routing_rules, traffic
 from .kind import FaultError, FaultKind, FaultRequest, InjectionPlan, MissedFault, Remnant
@@ -33,10 +33,15 @@ def _run(*argv: str) -> str | None:
 
 
 def _other_warren_refusal(ask: FaultRequest, *, all_ports: bool) -> str | None:
-    """Return a refusal if a fault for a node of ours would also hit someone else's Warren on the host, else None."""
-    if ask.anyway or not (ask.pid_file and identity.running_record(ask.pid_file)):
+    """Return a refusal if the fault would also hit someone else's Warren on the host, else None."""
+    if ask.anyway or not (target := ask.running_process()):
         return None
-    other_pids = [pid for pid in identity.foreign_nodes() if all_ports or traffic.sockets(pid, ask)]
+    members = {target.pid}
+    if ask.node:  # the user has also started the cluster's other workers on this host
+        own_address = warren_nodes.command(target.pid).api_address
+        members.update(warren_nodes.workers_of([*ask.addresses, own_address]))
+    strangers = (pid for pid in identity.foreign_nodes() if pid not in members)
+    other_pids = [pid for pid in strangers if all_ports or traffic.sockets(pid, ask)]
     if not other_pids:
         return None
     return (
@@ -74,7 +79,8 @@ class Cut(FaultKind):
             if LOOPBACK.match(host.strip("[]")) and not _is_only_manager(ask):
                 return (
                     f"Fault `cut` needs separate hosts: {ask.name} uses loopback ({address}), where it can cut off "
-                    "only a cluster's single manager; use inventory netns, or set warren_load_fault to `pause`."
+                    "only a cluster's single manager, which listens on warren_load_api_address and "
+                    "warren_load_raft_address; use inventory netns, or set warren_load_fault to `pause`."
                 )
             if port in _login_ports():
                 return (
@@ -292,7 +298,7 @@ def _qdisc_removal(plan: InjectionPlan) -> list[str]:
 
 def _is_only_manager(ask: FaultRequest) -> bool:
     """Return whether the target process itself listens on all addresses that are to be cut."""
-    record = identity.read_record(ask.pid_file) if ask.pid_file else None
+    record = ask.running_process()
     ports = {address.rpartition(":")[2] for address in ask.addresses}
     if record is None or len(ports) < len(set(ask.addresses)):  # several hosts use the same ports
         return False

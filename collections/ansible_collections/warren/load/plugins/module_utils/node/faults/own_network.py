@@ -66,7 +66,7 @@ class InOwnNetwork(FaultKind):
 
 def _node_dir(ask: FaultRequest) -> str:
     """Return the target's folder if it has a namespace, or else ""."""
-    record = identity.read_record(ask.pid_file) if ask.pid_file else None
+    record = identity.read_record(ask.pid_file) if ask.pid_file and not ask.node else None
     return os.path.dirname(ask.pid_file) if record and record.labels.get(isolation.GATEWAY_LABEL) else ""
 
 

@@ -19,8 +19,10 @@ SIGNAL_TIMEOUT = 3.0  # seconds for a signal to take effect
 
 
 def target_process(ask: FaultRequest) -> identity.PidRecord:
-    """Return the pid file record of the fault's target. Raises FaultError if that process ended or was replaced."""
-    record = identity.read_record(ask.pid_file) if ask.pid_file else None
+    """Return the record of the fault's target. Raises FaultError if that process ended or was replaced."""
+    record = identity.read_record(ask.pid_file) if ask.pid_file and not ask.node else ask.running_process()
+    if record is None and ask.node:
+        raise FaultError(f"No such process: {ask.name} has ended; start it again.")
     if record is None:
         raise FaultError(
             f"No such process: there is no record of {ask.name} in {ask.pid_file or 'a pid file'}; start the cluster "
@@ -46,7 +48,7 @@ def target_process(ask: FaultRequest) -> identity.PidRecord:
 
 def target_plan(ask: FaultRequest) -> InjectionPlan:
     """Return the part of a plan that names the target, and its process if that is running."""
-    record = identity.running_record(ask.pid_file) if ask.pid_file else None
+    record = ask.running_process()
     return {"name": ask.name, "pid": record.pid, "start_time": record.start_time} if record else {"name": ask.name}
 
 

@@ -34,6 +34,11 @@ class Restart(Kill):
         self._environment: dict[str, str] = {}  # kept in memory, because a node inherits its caller's secrets
 
     def refusal(self, ask: FaultRequest) -> str | None:
+        if ask.node:
+            return (
+                f"Fault `{ask.kind}` cannot start {ask.name} again as you did, because these playbooks did not start "
+                "it: set warren_load_fault to `pause`, or start a cluster with playbook cluster-up."
+            )
         if refusal := super().refusal(ask):
             return refusal
         if supervision.saved_command(ask.pid_file) is None:

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-from ..processes import identity
 from ..system import addresses, commands, process_table
 from .kind import FaultError, FaultRequest
 
@@ -30,7 +29,7 @@ def flows(ask: FaultRequest) -> list[tuple[str, str]]:
 
     Connections within the host count only if there are no others.
     """
-    record = identity.running_record(ask.pid_file) if ask.pid_file else None
+    record = ask.running_process()
     ports = {addresses.parse(address).port for address in ask.addresses}
     family, flow_by_key = process_table.with_descendants([record.pid]) if record else [], {}
     for sock in (sock for pid in family for sock in sockets(pid, ask)):

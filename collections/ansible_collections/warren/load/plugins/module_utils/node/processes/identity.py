@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Identifies processes. Code that measures, signals or stops a process finds it through this module.
 
-A process that we started is identified by its pid file: pid, start time and boot id. Only such a process is ever
-signalled. A manager or worker that someone else started is identified by warren_nodes.py, and any other process by a
-pattern for its command line.
+A process that we started is identified by its pid file: pid, start time and boot id. A manager or worker that someone
+else started is identified by warren_nodes.py, and only a fault ever signals it. Any other process is identified by a
+pattern for its command line, and is never signalled.
 """
 
 from __future__ import annotations
@@ -66,6 +66,15 @@ def running_record(pid_file: str) -> PidRecord | None:
     """
     record = read_record(pid_file)
     return record if record is not None and record.is_running else None
+
+
+def node_record(kind: str, api_addresses: Sequence[str], name: str) -> PidRecord | None:
+    """Return a record of a running manager or worker that has no pid file, or None if it is not found."""
+    pid, _reason = warren_nodes.find(kind, api_addresses, name)
+    if pid is None or (kind == "worker" and warren_nodes.command(pid).node_id != name):
+        return None
+    start_time = process_table.start_time(pid)
+    return PidRecord(name, pid, start_time, "", {}) if start_time else None
 
 
 def marker_environment(pid_file: str, argv: Sequence[str]) -> dict[str, str]:

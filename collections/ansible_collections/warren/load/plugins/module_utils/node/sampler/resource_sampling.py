@@ -29,6 +29,7 @@ from urllib.parse import urlsplit
 
 from ...text import csv_cells
 from ..containers import containerd_events, containers
+from ..processes import warren_nodes
 from ..processes.targets import Target, find, serves_metrics_page
 from ..state import state_folder
 from ..system import process_table
@@ -100,6 +101,7 @@ class TargetState:
     target: Target
     pid: int | None = None
     start: str = ""
+    node_id: str = ""  # of a worker, once it has been found
     absent: bool = False  # whether resources.csv already says that the process is not running
     seen: bool = False  # whether the process has ever been found
     search_at: float = 0.0  # the monotonic time from which the whole process table may be searched again
@@ -314,6 +316,11 @@ class Sampler:
             if search_everywhere:
                 state.search_at = clock + SEARCH_INTERVAL
             state.pid, _why = find(state.target, everywhere=search_everywhere)
+            if state.pid is not None and state.target.kind == "worker":
+                node_id = warren_nodes.command(state.pid).node_id
+                state.node_id = state.node_id or node_id
+                if node_id != state.node_id:  # after a worker's end, the search finds another one on its host
+                    state.pid = None
             usage = process_table.parse_usage(state.pid) if state.pid is not None else None
             state.start, state.data_files, state.growth = usage.start if usage is not None else "", {}, None
         if usage is None:

@@ -240,6 +240,7 @@ class Proof(Record):
 class _Fault(Record):
     kind: str
     target: str
+    process: t.Annotated[Text, Doc("The target's name in the resources. Absent up to release 0.11.")] = ABSENT
     host: Text = ABSENT
     undone_by: Text = ABSENT
     outcome: Text = ABSENT
@@ -249,6 +250,10 @@ class _Fault(Record):
     @property
     def proof(self) -> Proof:
         return self.evidence or Proof()
+
+    @property
+    def process_name(self) -> str:
+        return self.process or self.target
 
 
 class HostFault(_Fault):

@@ -97,7 +97,7 @@ def _fault_explains(process: str, peer: str, evidence: Evidence) -> bool:
 
     Errors are matched with a fault by node and not by time, because Warren prints some errors without a timestamp.
     """
-    targets = [fault.target for fault in evidence.measurements.faults.faults if fault.kind != "clock_step"]
+    targets = [fault.process_name for fault in evidence.measurements.faults.faults if fault.kind != "clock_step"]
     managers = evidence.environment.get("managers", [])
     peers = [manager.get("name", "") for manager in managers if peer in (ANY_MANAGER, manager.get("raft_address"))]
     connection_ends = [Miss(CONNECTION_ERRORS, nodes=frozenset({node})) for node in (process, *peers)]

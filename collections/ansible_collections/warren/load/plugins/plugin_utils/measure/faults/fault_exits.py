@@ -25,7 +25,7 @@ def stays_down(fault: Fault | HostFault) -> bool:
 
 def own_exits(process: ProcessRow, measurements: Measurements) -> Exits:
     """Return the exits in a sampler's row that no fault explains. A restart excuses only the process that it killed."""
-    faults = [fault for fault in measurements.faults.faults if fault.target == process.name]
+    faults = [fault for fault in measurements.faults.faults if fault.process_name == process.name]
     if any(map(_was_left_dead, faults)):
         return Exits(0, False)
     planned_restarts = sum(fault.kind in RESTARTING for fault in faults)

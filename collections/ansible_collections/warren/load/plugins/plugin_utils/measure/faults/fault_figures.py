@@ -57,6 +57,7 @@ def to_generator_clock(
         row = Fault(
             kind=fault.kind,
             target=fault.target,
+            process=fault.process or ABSENT,
             host=fault.host,
             undone_by=fault.undone_by,
             outcome=fault.outcome,

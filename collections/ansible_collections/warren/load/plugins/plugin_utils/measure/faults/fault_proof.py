@@ -36,7 +36,7 @@ def failures(measurements: Measurements) -> Iterator[BedFailure]:
     for fault in filter(_may_be_in_effect, faults):
         yield BedFailure(kind=NOT_UNDONE, failure=f"{_name(fault)} was not undone", remedy=fault.error or "")
     for fault in faults:
-        if not _may_be_in_effect(fault) and (miss := _why_unproven(fault)):
+        if not _may_be_in_effect(fault) and (miss := _why_unproven(fault) or _revival(fault, measurements)):
             yield BedFailure(kind=UNPROVEN, failure=f"{_name(fault)} {miss.reason}", remedy=miss.remedy)
 
 
@@ -46,6 +46,17 @@ def _name(fault: Fault) -> str:
 
 def _may_be_in_effect(fault: Fault) -> bool:
     return fault.kind not in FATAL and fault.end is None and fault.error is not None
+
+
+def _revival(fault: Fault, measurements: Measurements) -> MissedFault | None:
+    """Return a miss if a killed node ran again. Nothing of ours starts it while it is sampled."""
+    rows = (row for row in measurements.resources.nodes if row.name == fault.process_name)
+    if fault.kind in FATAL and any(row.restarts and not row.ended for row in rows):
+        return MissedFault(
+            "did not last, because something started the node again",
+            "Turn off its automatic restart, such as systemd's Restart=, or set warren_load_fault to `pause`.",
+        )
+    return None
 
 
 def _why_unproven(fault: Fault) -> MissedFault | None:

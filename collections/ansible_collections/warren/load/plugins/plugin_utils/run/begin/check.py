@@ -29,8 +29,8 @@ from ..end import unfinished
 from ..load import capture_requests
 from ..run import Run, merge_objectives
 from ..stage_host import StageError, StageHost, require_success
-from ..state import Lifetime
-from . import recorded
+from ..state import Lifetime, Result
+from . import foreign_services, recorded
 from .disk_checks import disk_errors
 
 LINEAR_STRATEGY_MODULES = ("pause", "add_host")  # modules that Ansible's free strategy refuses to run
@@ -163,13 +163,15 @@ def begin(run: Run, host: StageHost) -> None:
         if settings["resume"]:
             state.resumed = require_success(host.call("_resume", _resume_arguments(run))).get("phases") or {}
             _check_resumed_services_file(run)
+        cluster: Result = {}
         # A sandbox needs no check for other runs, because its lock file already keeps them out.
         if not (run.check_mode or settings["_embedded"]):
-            _check_claims(run, host)
+            cluster = _check_claims(run, host)
         elif run.read_only_hosts and run.has_libraries:
             state.members = listed_hosts.members_of(
                 host.call("cluster_info", {**settings["connection"], "pin_file": ""})
             )
+        _check_foreign_services(run, host, cluster)
     if settings["allow_foreign"] and not (settings["keep"] or run.check_mode):
         state.to_clean_up = run.id
     interruption.note_run(run)
@@ -206,19 +208,33 @@ def _check_resumed_services_file(run: Run) -> None:
             )
 
 
-def _check_claims(run: Run, host: StageHost) -> None:
-    """Raise StageError if another run has claimed the cluster. If the cluster does not answer, the check passes.
+def _check_foreign_services(run: Run, host: StageHost, cluster: Result) -> None:
+    """Refuse to harm the user's services, before any node is started. ``cluster`` is its state, if that was read."""
+    settings = run.settings
+    may_run = not settings["_embedded"] or settings["running"] or settings["_network"]["running"]
+    if may_run and run.has_libraries and not run.state.replaces and foreign_services.forbidden_hazard(run):
+        cluster = cluster or host.call("cluster_info", _first_contact(run))
+        foreign_services.check(run, cluster.get("services_foreign"))
+
+
+def _first_contact(run: Run) -> dict[str, object]:
+    """Return the connection arguments for a look at the cluster before preflight."""
+    connection = run.settings["connection"]
+    # Skip the CA file if these playbooks started the cluster, because the file may not have been fetched yet.
+    # Do not pin the server's certificate yet, because the run's plan must show it to the user first.
+    return {**connection, "ca_file": None if run.settings["ours"] else connection["ca_file"], "pin_file": ""}
+
+
+def _check_claims(run: Run, host: StageHost) -> Result:
+    """Return the cluster's state. Raise StageError if another run has claimed it, but not if it does not answer.
 
     A claim is a record in the cluster that names the run that is using it. It is the only way to detect a run that was
     started from another Ansible controller.
     """
-    connection = run.settings["connection"]
-    # Skip the CA file if these playbooks started the cluster, because the file may not have been fetched yet.
-    # Do not pin the server's certificate yet, because the run's plan must show it to the user first.
-    trust = {"ca_file": None if run.settings["ours"] else connection["ca_file"], "pin_file": ""}
-    cluster = host.call("cluster_info", {**connection, **trust, "watch_claims": True})
+    cluster = host.call("cluster_info", {**_first_contact(run), "watch_claims": True})
     if in_use_message := cluster.get("in_use"):
         raise StageError(advise(in_use_message, "cleanup", confirm="yes"))
     run.state.members = listed_hosts.members_of(cluster)
     if "node_list" in cluster:
         run.state.registered = [node["name"] for node in cluster["node_list"]]
+    return cluster

@@ -30,7 +30,7 @@ from ..nodes import start_blame
 from ..run import Run, merge_objectives
 from ..stage_host import StageError, StageHost, require_success
 from ..state import Identity, Lifetime
-from . import guards, memory_fit, owed, placement, planning, survey, unread_hosts
+from . import foreign_services, guards, memory_fit, owed, placement, planning, survey, unread_hosts
 
 
 def prepare(run: Run, host: StageHost) -> None:
@@ -61,7 +61,8 @@ def prepare(run: Run, host: StageHost) -> None:
                 host.call("cluster_info", {**run.settings["connection"], "pin_file": ""}) if state.preflight else {}
             )
             state.preflight |= {key: cluster[key] for key in cluster.keys() & {"workers_ready"}}
-            state.refusal = memory_fit.refusal(run)
+            state.refusal = state.refusal or memory_fit.refusal(run)
+        foreign_services.check(run, state.preflight.get("services_foreign"))
         _check_resumed_services(run)
         _check_hosts(run.refreshed())
     with run.phase("plan"):
@@ -218,6 +219,7 @@ def _notes(run: Run) -> list[str]:
     settings, preflight = run.settings, run.state.preflight
     plan_notes = [
         *settings.get("_notes", []),
+        *foreign_services.warnings(run),
         *run_notes.foreign_service_notes(run),
         *run_notes.resume_notes(run),
         *run_notes.slow_disk_notes(run),

@@ -18,9 +18,9 @@ from ....module_utils.records.journal import FAULT_MARKER_PREFIX, FAULT_OVER, FA
 from ....module_utils.records.measurements.faults import HostFault
 from ....module_utils.records.shapes import load
 from ...measure.faults.fault_exits import stays_down
-from ...phases import phase_of
 from ...phases.recovery import RecoveryPhase
 from ...phases.step import Step
+from ...settings import fault_plans
 from ...settings.model import FaultPlan, FaultTarget
 from .. import abort
 from ..run import Run
@@ -33,13 +33,12 @@ RENEWAL_INTERVAL = 8.0  # seconds between renewals of a fault's lease. A fault w
 
 def _candidates(run: Run) -> dict[str, FaultTarget]:
     """Return the possible targets of all faults. The key is the node's name, plus the id of any step but the first."""
-    steps = [step for step in run.scenario["steps"] if phase_of(step).injects_fault and step["round"] == 1]
+    steps = run.fault_steps
     return {_support_key(run, step, target): target for step in steps for target in run.fault_of(step)["candidates"]}
 
 
 def _support_key(run: Run, step: Step, target: FaultTarget) -> str:
-    first_fault_step = next(other for other in run.scenario["steps"] if phase_of(other).injects_fault)
-    return target["name"] if step["id"] == first_fault_step["id"] else f"{target['name']} {step['id']}"
+    return target["name"] if step["id"] == run.fault_steps[0]["id"] else f"{target['name']} {step['id']}"
 
 
 def query_targets(run: Run, host: StageHost) -> None:
@@ -63,7 +62,12 @@ def refusals(run: Run) -> list[str]:
 
 def refusal_reason(run: Run) -> str:
     """Return why the fault cannot be injected, or "" if it can."""
-    return next(iter(refusals(run)), "")
+    plans = [] if run.settings["ours"] else map(run.fault_of, run.fault_steps)
+    # A worker that was not found counts too. Preflight says what is wrong with its host.
+    workers, generator = len(run.worker_names) + run.settings["hollow_workers"], run.settings["generator"]
+    worker_plans = (plan for plan in plans if plan["role"] == "worker")
+    errors = [error for plan in worker_plans for error in fault_plans.found_worker_errors(plan, workers, generator)]
+    return next(iter([*errors, *refusals(run)]), "")
 
 
 def injected_faults(run: Run, step: Step | None = None) -> list[Result]:
@@ -122,7 +126,10 @@ def choose_target(run: Run, host: StageHost, step: Step) -> None:
         name = require_success(choice)["targets"][0]
         target_host = next((target["host"] for target in plan["candidates"] if target["name"] == name), None)
         if target_host is None:
-            raise StageError(f"The fault cannot hit {name}, whose process these playbooks did not start on its own.")
+            raise StageError(
+                f"The fault cannot hit {name}, which is no {plan['role']} with a process of its own on a listed host: "
+                "list its host in the inventory, or choose another warren_load_fault_target."
+            )
         if plan["kind"] in RESTARTING and run.settings["simulated"]:
             _require_first_leader(run, choice["leader"])
     run.state.faults.append(
@@ -230,8 +237,9 @@ def _fault_identity(run: Run, target: FaultTarget) -> dict[str, str]:
 
 
 def _with_host(rows: list[Result], target: FaultTarget) -> list[Result]:
-    """Return the rows of a fault with the target's host, and whether that host has a clock of its own."""
-    return [row | {"host": target["host"], "own_clock": not target["ask"]["shares_kernel"]} for row in rows]
+    """Return the rows of a fault with the target's process and host, and whether that host has a clock of its own."""
+    place = {"process": target["process"], "host": target["host"], "own_clock": not target["ask"]["shares_kernel"]}
+    return [row | place for row in rows]
 
 
 def finish(run: Run, host: StageHost, step: Step) -> None:
@@ -253,7 +261,7 @@ def killed(run: Run) -> list[str]:
 
 
 def was_attempted(run: Run) -> bool:
-    return bool(run.fault and run.state.began)
+    return bool(run.state.faults)
 
 
 def decide_on_restore(run: Run, _host: StageHost) -> None:

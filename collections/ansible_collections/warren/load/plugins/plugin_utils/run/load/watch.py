@@ -304,7 +304,8 @@ def _strays(run: Run, name: str) -> dict[str, list[str]] | None:
     They are new on the host and have the run's image, which proves nothing if anyone else may use that image there.
     """
     snapshots = [reply["_containers"] for reply in run.state.watched[name]["samplers"] if "_containers" in reply]
-    foreign_images = run.state.preflight.get("_foreign_images", ())
+    # The user may have created or deleted a service during the run.
+    foreign_images = [*run.state.preflight.get("_foreign_images", ()), *run.state.cleanup.get("_foreign_images", ())]
     images = [image for image in run.settings["images"] if fingerprint(image) not in foreign_images]
     if not (snapshots and images and run.nodes.runtimes[name]["exclusive"]):
         return None

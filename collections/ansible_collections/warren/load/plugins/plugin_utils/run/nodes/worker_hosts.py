@@ -77,6 +77,8 @@ def note_running_worker(run: Run, report: HostReport) -> None:
     if settings["worker_kind"] == "real":
         limits = {name: run.variables.get(f"worker_{name}") for name in ("cpu", "memory")}
         wanted_labels = {name: value for name, value in limits.items() if value is not None}
+        if worker_labels.get("role") == "worker" and not _has_labels(worker_labels, wanted_labels):
+            run.state.resized_workers[run.host] = True  # so its start would restart it
         wanted_labels |= {"role": "worker", "memory_profile_rate": settings["memory_profile_rate"]}
         fits = report.get("containerd_running") and (
             not registry(run) or labels.get(REGISTRY, {}).get("archive") == archive_stamp(run)

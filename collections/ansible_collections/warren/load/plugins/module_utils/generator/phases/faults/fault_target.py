@@ -19,6 +19,7 @@ from ....node.faults.fault_kinds import ADD_WORKERS, ANYWAY, FATAL, UNRESPONSIVE
 from ....node.state.state_folder import is_disk_full
 from ....records import defaults
 from ....text.units import all_of
+from ...checks.preflight_checks import foreign_services_at_risk
 from ...engine.fault_marks import load_began
 from .. import cluster_info
 from .recovery import LOAD_OVER
@@ -93,7 +94,12 @@ class Choice:
 
 
 def choose(found: ClusterView, options: Options) -> Choice:
-    """Choose the fault's target nodes from the cluster state ``found``. Raise ValueError if too few have the role."""
+    """Choose the fault's target nodes from the cluster state ``found``.
+
+    Raise ValueError if too few have the role, or if the fault could harm services that no load test created.
+    """
+    if found.services_foreign and not options.anyway:
+        raise ValueError(foreign_services_at_risk(f"Fault `{options.kind}`", found.services_foreign).rstrip("."))
     choice = _choose_workers(found, options) if options.role == "worker" else _choose_managers(found, options)
     if options.anyway:
         return Choice(choice.targets, [], [*choice.refusals, *choice.notes])
@@ -106,8 +112,11 @@ def _choose_managers(view: ClusterView, options: Options) -> Choice:
         raise ValueError(
             "the cluster has no leader, so a fault cannot be measured: check that a majority of the managers is running"
         )
-    answering = [row.name for row in view.managers if row.reachable and row.name not in options.gone]
-    followers = sorted(name for name in answering if name != leader and name in voters and name not in options.hit)
+    # The inventory may have another name for a manager than its node id.
+    raft_addresses = (view.voter_addresses or {}).values()
+    members = (row for row in view.managers if row.name in voters or row.raft_address in raft_addresses)
+    answering = [row.name for row in members if row.reachable and row.name not in options.gone]
+    followers = sorted(name for name in answering if name != leader and name not in options.hit)
     single_manager = len(voters) == 1
     if options.role == "follower" and len(followers) < options.count:
         raise ValueError(
@@ -125,7 +134,7 @@ def _choose_managers(view: ClusterView, options: Options) -> Choice:
             "set warren_load_fault to `cut`, "
             + (f"or {ANYWAY}. {MANAGER_JOIN.assumption}" if cannot_join else f"start 3 managers, or {ANYWAY}.")
         )
-    voters_left = len([name for name in answering if name in voters and name not in targets])
+    voters_left = len([name for name in answering if name not in targets])
     majority = len(voters) // 2 + 1
     if not single_manager and unresponsive and voters_left < majority:
         problem = (

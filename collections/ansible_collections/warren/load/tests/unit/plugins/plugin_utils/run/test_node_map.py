@@ -38,11 +38,11 @@ def derived(tasks):
 
 @pytest.fixture
 def inspected(run):
-    def make(*reports, workers=(HAND,), check=False, **settings):
+    def make(*reports, workers=(HAND,), check=False, scenario="steps: [{phase: create}]", **settings):
         hosts = {"localhost": {"ansible_connection": "local"}, BOSS: {}, HAND: {}}
         groups = {"all": list(hosts), "managers": [BOSS], "workers": list(workers), "generators": ["localhost"]}
         facts = {"groups": groups, "hostvars": hosts, "ansible_check_mode": check}
-        tasks = Tasks(run("steps: [{phase: create}]", facts, sandbox=False, **settings))
+        tasks = Tasks(run(scenario, facts, sandbox=False, **settings))
         assert not tasks("check").get("failed")
         tasks("begin")
         for host_info in reports:
@@ -243,3 +243,48 @@ def test_cleanup_warns_of_containers_that_it_cannot_reach(inspected, usable):
     tasks("stop_watching", inventory_hostname=BOSS)
     expected = [] if usable else [f"The containers on {BOSS} cannot be removed"]
     assert [warning.partition(":")[0] for warning in tasks.host.warnings] == expected
+
+
+def test_a_service_that_the_user_created_during_the_run_keeps_its_stopped_containers(inspected):
+    tasks = inspected(report(BOSS, HYBRID), image="a/b:1")
+    tasks.host.answers["sampler"]["_containers"] = ["old"]
+    tasks("watch", BOSS)
+    tasks("prepare")
+    cleanup = {"containers": {"services": []}, "measurements": {"services_left": 0}}
+    tasks.run().state.cleanup = cleanup | {"_foreign_images": [fingerprint("a/b:1")]}
+    tasks("collect", BOSS)
+    assert "_strays" not in tasks.host.called("_containers")[0]
+
+
+def targets_of(inspected, *reports, **options):
+    """Return the Tasks of worker-loss after the hosts were asked, and (target, _node) of each query."""
+    tasks = inspected(*reports, scenario="worker-loss", **options)
+    for name in tasks.run().sampler_hosts:
+        tasks("watch", name, inventory_hostname=name)
+    return tasks, [(call["target"], call.get("_node", {}).get("name")) for call in tasks.host.called("fault")]
+
+
+def test_a_fault_hits_the_users_worker_by_its_node_id_and_ours_by_its_pid_file(inspected):
+    reports = report(BOSS, HYBRID), report(HAND, WORKER)
+    tasks, asked = targets_of(inspected, *reports, fault_anyway=True)
+    assert asked == [("beta", "beta")]
+    assert [(row["process"], row["host"]) for row in tasks.run().fault["candidates"]] == [(HAND, HAND)]
+    ours = report(HAND, WORKER | {"labels": {"role": "worker"}})
+    assert targets_of(inspected, reports[0], ours, fault_anyway=True)[1] == [(HAND, None)]
+
+
+@pytest.mark.parametrize(
+    ("host", "names", "settings", "refusal"),
+    [
+        (BOSS, "ab", {}, None),
+        (BOSS, "a", {}, "Not enough workers are left: the fault `kill` hits 1 of 1"),
+        (BOSS, "", {"fault_anyway": True}, "Fault `kill` has no worker to hit"),
+        ("localhost", "ab", {"fault": "cut"}, "The load is sent from the host of a and b"),
+    ],
+)
+def test_workers_that_the_inventory_does_not_list_are_counted_on_their_host(inspected, host, names, settings, refusal):
+    workers = [process(name, "worker", name) for name in names]
+    tasks, asked = targets_of(inspected, report(host, *workers), workers=(), **settings)
+    assert (tasks.run().settings["errors"], asked) == ([], [(name, name) for name in names])
+    message = tasks("prepare").get("msg")
+    assert message.startswith(refusal) if refusal else message is None

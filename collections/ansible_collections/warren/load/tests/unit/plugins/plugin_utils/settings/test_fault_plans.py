@@ -149,20 +149,21 @@ def test_who_can_be_hit_and_where():
         {"host": "w1", "dir": "/w/c/runs/sampler", "processes": [{"name": "w1", "pid_file": "/w/c/w1/pid.json"}]},
     ]
     managers = [{"name": "m1", "api_address": "10.0.0.1:8080", "raft_address": "10.0.0.1:7946"}]
-    (found,) = candidates(plan, samplers, {"m1": "m1", "m2": "m2"}, managers, lambda host: host == "m1")
+    (found,) = candidates(plan, samplers, {"m1": "m1", "m2": "m2"}, managers)
     assert (found["name"], found["host"], found["dir"]) == ("m1", "m1", "/state/c/faults")
     assert found["ask"]["addresses"] == ["10.0.0.1:8080", "10.0.0.1:7946"]
     assert found["ask"]["shares_kernel"] is True
     assert found["ask"]["anyway"] is False
-    (found,) = candidates(plan, samplers, {"w1": "w1"}, managers, lambda host: False)
+    (found,) = candidates(plan | {"own_kernel": ["w1"]}, samplers, {"w1": "w1"}, managers)
+    assert found["ask"]["shares_kernel"] is False
     assert found["ask"]["addresses"] == ["10.0.0.1:8080"]  # it listens nowhere
     # Who leads calls the others, and theirs may be other ports.
     managers.append({"name": "m2", "api_address": "10.0.0.2:8081", "raft_address": "10.0.0.2:7947"})
-    (found,) = candidates(plan, samplers, {"m1": "m1", "m2": "m2"}, managers, lambda host: True)
+    (found,) = candidates(plan, samplers, {"m1": "m1", "m2": "m2"}, managers)
     assert found["ask"]["addresses"] == ["10.0.0.1:8080", "10.0.0.2:8081", "10.0.0.1:7946", "10.0.0.2:7947"]
-    (found,) = candidates(plan, samplers, {"w1": "w1"}, managers, lambda host: False)
+    (found,) = candidates(plan, samplers, {"w1": "w1"}, managers)
     assert found["ask"]["addresses"] == ["10.0.0.1:8080", "10.0.0.2:8081"]
-    (found,) = candidates(planned(anyway=True)[0], samplers, {"m1": "m1"}, managers, lambda host: True)
+    (found,) = candidates(planned(anyway=True)[0], samplers, {"m1": "m1"}, managers)
     assert found["ask"]["anyway"] is True
 
 

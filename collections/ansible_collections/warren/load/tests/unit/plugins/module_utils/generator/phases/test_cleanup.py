@@ -12,6 +12,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NoLeader, OutcomeUnknown, Unreachable
+from ansible_collections.warren.load.plugins.module_utils.api.images import fingerprint
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.generator.engine import loop, status
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reporter import Reporter
@@ -578,3 +579,11 @@ def test_a_stale_list_is_not_a_delete_that_failed(run_phase, cluster):
     ran = run_phase(cleanup, OPTIONS, 5)
     assert (ran.measurements["services_deleted"], ran.measurements["services_left"]) == (4, 0)
     assert not any("could not be deleted" in text for text in ran.reporter.problems)
+
+
+def test_the_images_of_the_users_services_are_reported(run_phase, cluster):
+    fill(cluster)
+    cluster.add_service("shop").image = "shop:1"
+    ticking(cluster)
+    ran = run_phase(cleanup, cleanup.Options(RUN_ID, interval=0.01, tell_containers=True))
+    assert ran.reporter.returned["_foreign_images"] == [fingerprint("shop:1")]

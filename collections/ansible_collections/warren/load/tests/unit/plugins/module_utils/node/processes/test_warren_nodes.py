@@ -22,7 +22,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node.containers import runtimes
-from ansible_collections.warren.load.plugins.module_utils.node.faults import network
+from ansible_collections.warren.load.plugins.module_utils.node.faults import fault_kinds, network, traffic
 from ansible_collections.warren.load.plugins.module_utils.node.inspection import diagnostics
 from ansible_collections.warren.load.plugins.module_utils.node.processes import (
     identity,
@@ -265,10 +265,55 @@ def test_without_proc_lsof_tells_whose_page_it_is(monkeypatch, port):
 @pytest.mark.parametrize(("mark", "anyway", "refused"), [("", False, True), ("", True, False), ("x", False, False)])
 def test_a_cut_spares_the_users_warren_on_the_same_port(start, port, monkeypatch, mark, anyway, refused):
     start(f"{mark and identity.MARKER_VARIABLE + '=x'} exec ./node cluster init", f"127.0.0.1:{port}")
-    monkeypatch.setattr(identity, "running_record", bool)
+    monkeypatch.setattr(identity, "running_record", lambda _path: identity.PidRecord("w", 0, "", "", {}))
     for cut in (port, 1):
         ask = network.FaultRequest("cut", "w", "pid.json", addresses=[f"192.0.2.1:{cut}"], anyway=anyway)
         assert bool(network._other_warren_refusal(ask, all_ports=False)) is (refused and cut == port)
+
+
+def fault_on(node_kind, name, address, kind="cut"):
+    node = {"kind": node_kind, "api_addresses": [address], "name": name}
+    return network.FaultRequest(kind, name, "/no/pid.json", addresses=[address], node=node)
+
+
+@linux
+def test_a_cut_knows_the_manager_that_the_user_started_and_its_workers(start, port):
+    address = f"127.0.0.1:{port}"
+    start("exec ./node cluster init --api-addr ADDRESS", address)
+    start("exec ./node worker start --node-id a --manager ADDRESS", address, "connect")
+    ask = fault_on("manager", "localhost", address)
+    assert network._is_only_manager(ask)
+    assert [remote for _local, remote in traffic.flows(fault_on("worker", "a", address))] == [address]
+    assert network._other_warren_refusal(ask, all_ports=False) is None
+    stranger = start("exec ./node cluster init --api-addr ADDRESS", f"127.0.0.2:{port}")
+    assert f"another Warren (process {stranger})" in network._other_warren_refusal(ask, all_ports=False)
+    assert "these playbooks did not start it" in fault_kinds.KINDS["restart"]().refusal(ask)
+
+
+@linux
+def test_a_worker_that_the_user_started_is_hit_and_its_neighbour_is_never_taken_for_it(start, port, tmp_path):
+    address = f"127.0.0.1:{port}"
+    start("exec ./node cluster init --api-addr ADDRESS", address)
+    pid, _other = [
+        start(f"exec ./node worker start --node-id {name} --manager ADDRESS", address, "connect") for name in "ab"
+    ]
+    ask, target = fault_on("worker", "a", address), resource_sampling.Target("a", "worker", api_addresses=[address])
+    for kind in ("clock_step", "memory_pressure"):
+        fault = fault_kinds.KINDS[kind]()
+        assert fault.miss(fault.prepare(ask)) is None
+    with contextlib.closing(resource_sampling.Sampler([target], str(tmp_path), 1.0, 1.0)) as sampler:
+        (state,) = sampler.states
+        sampler._sample_target(state, 0.0, 0.0)
+        assert state.pid == pid
+        for kind in ("pause", "kill"):
+            fault = fault_kinds.KINDS[kind]()
+            assert fault.refusal(ask) is None
+            fault.apply(plan := fault.prepare(ask))
+            assert (plan["pid"], fault.lapse(plan), fault.miss(plan)) == (pid, None, None)
+            fault.undo(plan)
+        sampler._sample_target(state, 1000.0, 1000.0)
+        assert state.absent
+    assert fault.refusal(ask) == "No such process: a has ended; start it again."
 
 
 @linux

@@ -242,3 +242,11 @@ def test_a_fault_ends_although_its_recovery_step_never_made_its_folder(run):
     tasks.host.append, tasks.host.write = lambda path, _text: folders.add(posixpath.dirname(path)), write
     assert not tasks("finish_faults", load_step=tasks.run().schedule.step("first")).get("failed")
     assert json.loads(tasks.host.written["/work/first-recovery/fault-over"]) == {"lost": [], "silent": False}
+
+
+@pytest.mark.parametrize("refused", [True, False])
+def test_no_node_is_restarted_unless_a_fault_was_injected(inject, refused):
+    tasks = inject({"fault_target": {"failed": True, "msg": "Your services."}} if refused else {}, kind="kill")
+    tasks.run().state.began["faults"] = 0.0
+    tasks("decide_on_restore", load_cluster=tasks.run().settings | {"kept_nodes": ["manager-1"]})
+    assert tasks.run().state.restores != refused

@@ -22,6 +22,8 @@ from ansible_collections.warren.load.plugins.module_utils.node.state import stat
 from ansible_collections.warren.load.plugins.module_utils.records.cluster_view import ClusterView
 from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 
+LOAD_SERVICE = "wl-20261123-120102-4f1a-0001"
+
 
 def found(managers=3, dead=(), workers=None, leader="manager-2", dialect="tasks"):
     """A cluster as cluster_info.read_state() has it; ``workers``: how many containers each holds."""
@@ -180,7 +182,7 @@ def test_a_cluster_is_asked(cluster):
     def ask(**options):
         return asyncio.run(run(opened, Options(**options)))
 
-    cluster.add_container(cluster.add_service("web"))
+    cluster.add_container(cluster.add_service(LOAD_SERVICE))
     assert ask(role="leader", kind="slow_disk")["targets"] == ["manager-1"]
     with pytest.raises(ValueError, match=r"^The cluster has one manager, manager-1: .* inject the fault anyway$"):
         ask(role="leader", kind="kill")
@@ -197,7 +199,7 @@ def test_records_of_what_is_to_run_no_more_do_not_count(cluster):
         return cluster
 
     cluster.nodes.append(message("Node")(id="worker-2", role="worker", status="ready"))
-    service = cluster.add_service("web")
+    service = cluster.add_service(LOAD_SERVICE)
     for _each in range(3):
         cluster.add_container(service, node="worker-1").desired_state = "shutdown"
     for state in ("running", "pending"):
@@ -229,7 +231,7 @@ def test_it_waits_until_it_is_due(cluster, tmp_path):
 
 
 def test_a_fault_on_a_worker_waits_for_the_scheduler(cluster, tmp_path):
-    service = cluster.add_service("web")
+    service = cluster.add_service(LOAD_SERVICE)
     (tmp_path / "watching").touch()
 
     async def opened():
@@ -249,3 +251,25 @@ def test_it_does_not_wait_in_an_aborted_run(tmp_path, monkeypatch, sign):
         monkeypatch.setattr(state_folder, "FULL_MB", math.inf)
     with pytest.raises(ValueError, match="the run was ended before the fault was due"):
         asyncio.run(run(None, Options("worker", "pause", beside=str(tmp_path))))
+
+
+@pytest.mark.parametrize(("role", "kind"), [("leader", "cut"), ("leader", "slow_disk"), ("worker", "clock_step")])
+def test_no_target_is_chosen_beside_a_service_of_the_user(cluster, role, kind):
+    async def opened():
+        return cluster
+
+    cluster.add_container(cluster.add_service(LOAD_SERVICE))
+    cluster.add_service("shop")
+    with pytest.raises(ValueError, match=r"1 service that no load test created \(shop\).*warren_load_fault_anyway"):
+        asyncio.run(run(opened, Options(role, kind)))
+    assert len(asyncio.run(run(opened, Options(role, kind, anyway=True)))["targets"]) == 1
+
+
+def test_managers_need_not_be_listed_by_their_node_ids():
+    view = found()
+    view.voter_addresses = {f"node-{number}": f"10.0.0.{number}:7946" for number in (1, 2, 3)}
+    view.voters = list(view.voter_addresses)
+    for row, address in zip(view.managers, view.voter_addresses.values(), strict=True):
+        row.raft_address = address
+    assert choose(view, Options("follower", "pause")).targets == ["manager-1"]
+    assert choose(view, Options("leader", "kill")).refusals == []
