@@ -205,10 +205,10 @@ class Faults(FaultPhase[FaultStepResult]):
     def fold(self, run: FoldInput) -> Measurements:
         if not run.seen.fault_target:
             return Measurements()
-        measured = fault_episodes.measure(
-            run.steps, run.records, run.seen.hosts, run.seen.generator, run.seen.fault_target
-        )
         resources = run.measurements.resources
+        measured = fault_episodes.measure(
+            run.steps, run.records, run.seen.hosts, run.seen.generator, run.seen.fault_target, resources.nodes
+        )
         if resources.ended:
             crash_count = sum(any(fault_exits.own_exits(row, measured)) for row in resources.nodes)
             measured.resources = resources | Resources(crashed=resources.ended | Figure(value=crash_count))

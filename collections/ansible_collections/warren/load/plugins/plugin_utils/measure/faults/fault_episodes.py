@@ -16,11 +16,12 @@ from ....module_utils.records.measurements.faults import (
     ProbeResult,
     RecoveryResult,
 )
+from ....module_utils.records.measurements.processes import ProcessRow
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.record import ABSENT
 from ....module_utils.records.shapes import load
 from ....module_utils.records.step import StepRecord
-from . import fault_figures
+from . import fault_figures, fault_proof
 
 Row = Mapping[str, object]
 PHASES = ("faults", "probe", "recovery")
@@ -28,7 +29,12 @@ POLLED = "ListNodes"  # the read that the probe step polls
 
 
 def measure(
-    steps: Sequence[Row], records: Mapping[str, StepRecord], hosts: Sequence[Row], generator: str, role: str
+    steps: Sequence[Row],
+    records: Mapping[str, StepRecord],
+    hosts: Sequence[Row],
+    generator: str,
+    role: str,
+    processes: Sequence[ProcessRow] = (),
 ) -> Measurements:
     """Return the run's measurements of its faults.
 
@@ -45,9 +51,8 @@ def measure(
         injection = load(FaultStepResult, _measured(records, fault))
         polls = load(ProbeResult, _measured(records, probe))
         recovered = load(RecoveryResult, _measured(records, recovery))
-        metrics = fault_figures.fault_metrics(
-            injection.rows, polls, hosts, generator, recovered, injection.role or role
-        )
+        injected = [fault_proof.with_revival(row, processes) for row in injection.rows]
+        metrics = fault_figures.fault_metrics(injected, polls, hosts, generator, recovered, injection.role or role)
         if metrics.loss and (latency := _latency_around(metrics.faults.faults[0].start, latency_steps, polls)):
             metrics.loss.latency = latency
         rows += metrics.faults.faults

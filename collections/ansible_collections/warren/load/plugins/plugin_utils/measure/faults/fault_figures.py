@@ -227,6 +227,7 @@ def loss(faults: Sequence[Fault], recovery: RecoveryResult, managers: Sequence[s
         for fault in faults
         if fault.kind in UNRESPONSIVE_KINDS
         and fault.target not in managers
+        and not fault.proof.miss
         and (fault.end is None or fault.end - fault.start >= NODE_DOWN_WITHIN)
     ]
 

@@ -9,17 +9,23 @@ What that means for a kind is in module_utils/node/faults/. The faults of releas
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from ....module_utils.judge.blame import NOT_UNDONE, UNPROVEN
 from ....module_utils.node.faults.fault_kinds import FATAL
 from ....module_utils.node.faults.kind import MissedFault
 from ....module_utils.records.audit import BedFailure
-from ....module_utils.records.measurements.faults import Fault
+from ....module_utils.records.measurements.faults import Fault, HostFault, Proof
+from ....module_utils.records.measurements.processes import ProcessRow
 from ....module_utils.records.measurements.tree import Measurements
+from ....module_utils.records.shapes import load
 
 TOLERANCE = 1.0  # seconds by which a fault may end early, since the controller and the host time it separately
 _RUN_AGAIN = "Run again."
+_REVIVED = MissedFault(
+    "something started the node again",
+    "Turn off its automatic restart, such as systemd's Restart=, or set warren_load_fault to `pause`.",
+)
 _ENDED_EARLY = {
     "lease": MissedFault(
         "its watchdog lost contact with the controller",
@@ -36,8 +42,16 @@ def failures(measurements: Measurements) -> Iterator[BedFailure]:
     for fault in filter(_may_be_in_effect, faults):
         yield BedFailure(kind=NOT_UNDONE, failure=f"{_name(fault)} was not undone", remedy=fault.error or "")
     for fault in faults:
-        if not _may_be_in_effect(fault) and (miss := _why_unproven(fault) or _revival(fault, measurements)):
+        if not _may_be_in_effect(fault) and (miss := _why_unproven(fault)):
             yield BedFailure(kind=UNPROVEN, failure=f"{_name(fault)} {miss.reason}", remedy=miss.remedy)
+
+
+def with_revival(fault: HostFault, processes: Sequence[ProcessRow]) -> HostFault:
+    """Return the fault, with a miss if it is a kill whose target ran again. We start no node while it is sampled."""
+    runs_again = any(row.name == fault.process_name and row.restarts and not row.ended for row in processes)
+    if fault.kind not in FATAL or not runs_again:
+        return fault
+    return load(HostFault, {**fault, "evidence": fault.proof | Proof(miss=list(_REVIVED))})
 
 
 def _name(fault: Fault) -> str:
@@ -46,17 +60,6 @@ def _name(fault: Fault) -> str:
 
 def _may_be_in_effect(fault: Fault) -> bool:
     return fault.kind not in FATAL and fault.end is None and fault.error is not None
-
-
-def _revival(fault: Fault, measurements: Measurements) -> MissedFault | None:
-    """Return a miss if a killed node ran again. Nothing of ours starts it while it is sampled."""
-    rows = (row for row in measurements.resources.nodes if row.name == fault.process_name)
-    if fault.kind in FATAL and any(row.restarts and not row.ended for row in rows):
-        return MissedFault(
-            "did not last, because something started the node again",
-            "Turn off its automatic restart, such as systemd's Restart=, or set warren_load_fault to `pause`.",
-        )
-    return None
 
 
 def _why_unproven(fault: Fault) -> MissedFault | None:

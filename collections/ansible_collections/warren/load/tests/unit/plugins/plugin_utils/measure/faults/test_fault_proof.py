@@ -9,13 +9,13 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.judge import judging, rows
 from ansible_collections.warren.load.plugins.module_utils.node.faults.fault_kinds import FATAL, KINDS
-from ansible_collections.warren.load.plugins.module_utils.records.measurements.faults import HostFault
-from ansible_collections.warren.load.plugins.module_utils.records.measurements.resources import ProcessRow, Resources
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.faults import HostFault, RecoveryResult
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.processes import ProcessRow
 from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
 from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.plugin_utils.measure.faults.fault_exits import own_exits
-from ansible_collections.warren.load.plugins.plugin_utils.measure.faults.fault_figures import fault_metrics
-from ansible_collections.warren.load.plugins.plugin_utils.measure.faults.fault_proof import failures
+from ansible_collections.warren.load.plugins.plugin_utils.measure.faults.fault_figures import fault_metrics, loss
+from ansible_collections.warren.load.plugins.plugin_utils.measure.faults.fault_proof import failures, with_revival
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
@@ -102,9 +102,10 @@ def test_a_failed_undo_is_one_problem_with_its_remedy(small):
 
 @pytest.mark.parametrize(("restarts", "ended", "is_proven"), [(0, True, True), (1, True, True), (1, False, False)])
 def test_a_kill_must_last_and_is_no_crash_of_the_process_with_the_hosts_name(restarts, ended, is_proven):
-    measured = fault_metrics([load(HostFault, WHOLE | {"kind": "kill", "target": "beta", "process": "10.0.1.1"})])
     row = ProcessRow(name="10.0.1.1", kind="worker", restarts=restarts, ended=ended)
-    measured.resources = Resources(workers=[row])
-    revived = "the kill of beta did not last, because something started the node again"
+    kill = with_revival(load(HostFault, WHOLE | {"kind": "kill", "target": "beta", "process": row.name}), [row])
+    measured = fault_metrics([kill])
+    revived = "the kill of beta proves nothing, because something started the node again"
     assert [failure["failure"] for failure in failures(measured)] == ([] if is_proven else [revived])
+    assert loss(measured.faults.faults, RecoveryResult()).undetected == (1 if is_proven else None)
     assert own_exits(row, measured) == (0, False)
