@@ -81,24 +81,6 @@
         - bring_up_cluster.sandbox and bring_up_cluster.binary != ''
         - not bring_up_restore | default(false) and bring_up_trouble is not defined
 
-- name: Prepare the managers' firewalls
-  hosts: "{{ lookup('warren.load._run', 'exposed_managers') }}"
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  tags: [bring_up]
-  tasks:
-    - name: Record who knocks
-      warren.load._run: {stage: record_knocks}
-
-- name: Show the hosts' addresses to the managers
-  hosts: "{{ lookup('warren.load._run', 'hosts_to_admit') }}"
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  tags: [bring_up]
-  tasks:
-    - name: Knock at the managers
-      warren.load._run: {stage: knock}
-
 - name: Start the managers
   hosts: "{{ groups['managers'] | default([]) }}"
   strategy: ansible.builtin.linear
@@ -143,6 +125,11 @@
             rolespec_validate: false
           vars:
             manager_for_run: "{{ bring_up_for_run }}"
+
+        # A build may listen on more addresses than it was given.
+        - name: Restrict the ports that the manager has opened
+          warren.load._run: {stage: restrict_ports}
+          when: inventory_hostname in bring_up_cluster['_exposed'] and manager_process.started | default(false)
       rescue: &keep_trouble
         - name: Remember the error for the verdict
           ansible.builtin.set_fact:

@@ -57,6 +57,7 @@
   tasks:
     - name: Find the user that tasks run as
       warren.load._login:
+        finds_client: "{{ inventory_hostname in groups['managers'] | default([]) and inventory_hostname in lookup('warren.load.cluster')['_exposed'] }}"
       register: cluster_login
 
     - name: Report the hosts that cannot be reached or read
@@ -81,15 +82,6 @@
       when: lookup('warren.load.cluster').refusals | length > 0
 
 # A cluster that the playbooks started admits only the addresses that it knows, and this may be another controller.
-- name: Show the generators' addresses to the managers
-  hosts: "{{ lookup('warren.load._run', 'generators_to_admit') }}"
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  tags: [always]
-  tasks:
-    - name: Knock at the managers
-      warren.load._run: {stage: knock}
-
 - name: Admit this controller
   hosts: "{{ lookup('warren.load._run', 'existing_firewalls') }}"
   strategy: ansible.builtin.linear
@@ -97,5 +89,10 @@
   any_errors_fatal: true
   tags: [always]
   tasks:
-    - name: Admit the controller and the generators
-      warren.load._run: {stage: admit_controller}
+    # A play's `hosts` does not see the inventory's settings.
+    - name: Skip managers that no stranger reaches
+      ansible.builtin.meta: end_host
+      when: inventory_hostname not in lookup('warren.load.cluster')['_exposed']
+
+    - name: Admit the controller and the listed hosts
+      warren.load._run: {stage: admit_clients}

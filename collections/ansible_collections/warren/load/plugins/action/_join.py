@@ -9,6 +9,7 @@ import typing as t
 
 from ..plugin_utils.actions.unreachable_hosts import ReachingAction
 from ..plugin_utils.deploy.joins import Joins
+from ..plugin_utils.run.nodes import reachability
 
 
 class ActionModule(ReachingAction):
@@ -16,4 +17,4 @@ class ActionModule(ReachingAction):
         def start() -> dict[str, t.Any]:
             return dict(self._execute_module(module_name="warren.load._process", task_vars=task_vars))
 
-        return start() if self._task.check_mode else Joins().join(start)
+        return reachability.explained(self, task_vars, start() if self._task.check_mode else Joins().join(start))

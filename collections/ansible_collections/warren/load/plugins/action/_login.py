@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 import shlex
+import typing as t
 
 from ansible import constants
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
@@ -15,9 +16,11 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ..module_utils.node.network import firewall
 from ..module_utils.node.state.state_folder import ROOT_STATE_DIR
 from ..module_utils.text import untrusted
+from ..plugin_utils.actions.argument_specs import documented_spec
 from ..plugin_utils.actions.controlling import ControllerAction
 from ..plugin_utils.ansible_glue import ansible_compat
-from ..plugin_utils.settings.cluster import former_state
+from ..plugin_utils.run import ssh_aliases
+from ..plugin_utils.settings.cluster import access, former_state
 from ..plugin_utils.settings.cluster.become_advice import is_prompt_timeout
 
 MARK = "--warren.load--"
@@ -26,7 +29,7 @@ PYTHON = "--warren.load.python--"
 NO_PYTHON = "--warren.load.no-python--"
 FIREWALL = "--warren.load.firewall--"
 COMMAND = (
-    f'echo "{HOME}$HOME"; '
+    f'echo "{HOME}$HOME"; {access.LIST_ADDRESSES}; '
     f'case $(PATH="$PATH:{firewall.SYSTEM_PATH}" nft list tables 2>&1) in *{firewall.PREFIX}*) echo {FIREWALL};; esac; '
     f'if [ "$(id -u)" = 0 ] && [ -O /var ]; then state={ROOT_STATE_DIR}; '
     'else state="${XDG_STATE_HOME:-$HOME/.local/state}/warren-load"; fi; '
@@ -57,6 +60,7 @@ def _refusal(reason: str) -> dict[str, object]:
 
 class ActionModule(ControllerAction):
     _requires_connection = True
+    spec = documented_spec(__name__)
 
     def act(self, options: dict[str, object], task_vars: dict[str, object]) -> dict[str, object]:
         """Return the host's home and state folders, or the reason why privilege escalation failed.
@@ -93,10 +97,19 @@ class ActionModule(ControllerAction):
             if line.startswith(former_state.MARK):
                 former_clusters.append(line[len(former_state.MARK) :].strip())
             if line.startswith(MARK):
+                result["_addresses"] = access.addresses_in("\n".join(lines))
+                result["_client"] = self._client(task_vars) if options["finds_client"] else []
                 return {**result, "state_dir": line[len(MARK) :].strip()}
         output_lines = [untrusted.sanitise_line(line).strip() for line in lines if not line.startswith(NO_PYTHON)]
         reason = next((line for line in reversed(output_lines) if line), f"exit code {reply.get('rc')}")
         return result | _refusal(reason)
+
+    def _client(self, task_vars: dict[str, t.Any]) -> list[str]:
+        """Return the address from which a manager sees the controller, which behind NAT only its login shows."""
+        if not ssh_aliases.is_direct(task_vars["hostvars"][task_vars["inventory_hostname"]]):
+            return []
+        reply = self._low_level_execute_command('echo "$SSH_CONNECTION"', sudoable=False)  # sudo hides the variable
+        return access.usable(str(reply.get("stdout") or "").split()[:1])
 
     def _run_command(self, script: str) -> dict[str, object]:
         """Run ``script`` on the host, and return its result. Retry if sudo times out, as it may on a slow host."""

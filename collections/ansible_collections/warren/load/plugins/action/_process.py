@@ -11,6 +11,7 @@ import typing as t
 from ..plugin_utils.actions.unreachable_hosts import ReachingAction
 from ..plugin_utils.ansible_glue.command_line import with_sudo
 from ..plugin_utils.ansible_glue.shell import with_command
+from ..plugin_utils.run.nodes import reachability
 
 
 class ActionModule(ReachingAction):
@@ -18,4 +19,4 @@ class ActionModule(ReachingAction):
         result = super().act(task_vars)
         if result.pop("_needs_root", False) and self._connection.transport == "local":
             result["msg"] = with_command(result["msg"], with_sudo())
-        return result
+        return reachability.explained(self, task_vars, result)

@@ -13,6 +13,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ..module_utils.generator.claims.claim import Claim
 from ..plugin_utils.actions.owners import find_ended
 from ..plugin_utils.actions.unreachable_hosts import ReachingAction
+from ..plugin_utils.run.nodes import reachability
 
 
 class ActionModule(ReachingAction):
@@ -24,4 +25,4 @@ class ActionModule(ReachingAction):
             if claim["run_id"] not in ended_run_ids:
                 result.setdefault("in_use", f"{Claim(**claim).refusal(result['time'])}.")
             claim["goes_on"] = claim["run_id"] not in ended_run_ids
-        return result
+        return reachability.explained(self, task_vars, result)

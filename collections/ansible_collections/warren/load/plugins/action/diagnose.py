@@ -78,6 +78,7 @@ class ActionModule(ControllerAction):
             uninspected=uninspected or remote_managers,
             ours=options["_ours"],
             embedded=options["_embedded"],
+            unguarded=options["_unguarded"],
         )
         by_check = diagnose(snapshot)
         notes = [

@@ -14,6 +14,7 @@ import functools
 from ..plugin_utils.actions.owners import find_ended, owner
 from ..plugin_utils.actions.playbook_process import playbook_pid
 from ..plugin_utils.actions.unreachable_hosts import ReachingAction
+from ..plugin_utils.run.nodes import reachability
 from ..plugin_utils.settings.follow_up import advise
 
 
@@ -34,4 +35,4 @@ class ActionModule(ReachingAction):
             result["msg"] = advise(result["msg"], "cleanup", confirm="yes")
         elif "findings" in result and result.get("leftovers", {}).keys() - {self._task.args.get("run_id")}:
             result["findings"].append(advise("The leftovers of earlier runs stay until you remove them.", "cleanup"))
-        return result
+        return reachability.explained(self, task_vars, result)

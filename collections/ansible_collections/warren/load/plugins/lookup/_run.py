@@ -86,9 +86,8 @@ VALUES: dict[str, Callable[[Run], object]] = {
     "planned": lambda run: run.state.plan is not None,
     # Lookups used by the tasks that restrict the managers' ports.
     "existing_firewalls": firewalls.existing,
-    "generators_to_admit": firewalls.generators_to_admit,
-    "exposed_managers": firewalls.candidates,
-    "hosts_to_admit": firewalls.hosts_to_admit,
+    "admissions": firewalls.admissions,
+    "unguarded": firewalls.unguarded,
     "firewalls_to_remove": firewalls.to_remove,
     # Lookups used by the tasks that lock the cluster and clean it up.
     "run_id": lambda run: run.id,

@@ -14,30 +14,26 @@ author: warren.load contributors (@warren-load)
 description: Internal.
 options:
   state:
-    description: Create the manager's table, knock from another host, admit the senders, or remove the table.
+    description: Guard one manager, admit sources to the host's existing firewalls, or remove that of a stopped manager.
     type: str
-    choices: [recording, knocked, admitted, absent]
+    choices: [present, admitted, absent]
     required: true
   pid_file:
     description: The pid file of the manager.
     type: path
+    required: true
   ports:
-    description: Addresses of managers, as C(host:port).
+    description: The addresses on which the manager can listen, as C(host:port). The first is that of its API.
     type: list
     elements: str
     default: []
-  mark:
-    description: The mark to knock with.
+  hosts:
+    description: Addresses to admit, besides earlier ones.
     type: list
-    elements: int
-    default: []
-  knocks:
-    description: The knocks that reached this host.
-    type: list
-    elements: dict
+    elements: str
     default: []
   networks:
-    description: Further networks to admit, in place of earlier ones.
+    description: Networks to admit, in place of earlier ones.
     type: list
     elements: str
     default: []
@@ -45,83 +41,106 @@ options:
 
 EXAMPLES = "\n# Internal.\n"
 
+import contextlib
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.node.network import firewall, knocks
+from ..module_utils.node.network import firewall
+from ..module_utils.node.network.firewall import Firewall, FirewallError, Rules
 from ..module_utils.node.processes import identity
-from ..module_utils.node.system import addresses
+from ..module_utils.node.state.state_folder import StateFolderError
+from ..module_utils.node.system import addresses, ports, process_table
 
 ARGUMENTS: dict[str, dict[str, object]] = {
-    "state": {"type": "str", "choices": ["recording", "knocked", "admitted", "absent"], "required": True},
-    "pid_file": {"type": "path"},
-    "ports": {"type": "list", "elements": "str", "default": []},
-    "mark": {"type": "list", "elements": "int", "default": []},
-    "knocks": {"type": "list", "elements": "dict", "default": []},
-    "networks": {"type": "list", "elements": "str", "default": []},
+    "state": {"type": "str", "choices": ["present", "admitted", "absent"], "required": True},
+    "pid_file": {"type": "path", "required": True},
+    **{name: {"type": "list", "elements": "str", "default": []} for name in ("ports", "hosts", "networks")},
 }
 
 
 class _Params(t.TypedDict):
     pid_file: str
     ports: list[str]
-    mark: list[int]
-    knocks: list[knocks.Knock]
+    hosts: list[str]
     networks: list[str]
+
+
+class _AddressError(FirewallError):
+    """The API would get no rule. The message is a sentence."""
 
 
 def _running_manager(pid_file: str) -> identity.PidRecord | None:
     return identity.running_record(pid_file) or identity.recover_record(pid_file)
 
 
-def record(params: _Params, check_mode: bool) -> dict[str, object]:
-    table, manager = firewall.FirewallTable.of(params["pid_file"]), _running_manager(params["pid_file"])
+def _is_free(address: addresses.Address) -> bool:
+    return not (process_table.listen_addresses(address.port) if address.is_wildcard else ports.is_in_use(str(address)))
+
+
+def _matches(given_ports: list[str], manager: identity.PidRecord | None) -> frozenset[str]:
+    """Return the matches for the addresses on which a manager listens, and for those that it could still take."""
+    api, *others = map(addresses.parse, given_ports)
+    if not (api.ips and (manager or _is_free(api))):
+        problem = f"{ports.describe_listener(str(api))} listens there" if api.ips else "its name is unknown"
+        raise _AddressError(f"The manager cannot use {api}, because {problem}: set warren_load_api_address to another.")
+    sockets = process_table.tcp_sockets(manager.pid)[0] if manager else []
+    closed = [api, *filter(_is_free, others), *(addresses.parse(row.local) for row in sockets if row.listening)]
+    return frozenset(match for address in closed for match in firewall.matches(address))
+
+
+def _write(guard: Firewall, earlier: Rules, matches: frozenset[str], params: _Params) -> dict[str, object]:
+    guard.write(Rules(matches, earlier.hosts.union(params["hosts"]), frozenset(params["networks"]) or earlier.networks))
+    rules = guard.read()
+    return {"changed": rules != earlier, "admitted": [*sorted(rules.networks), *sorted(rules.hosts)]}
+
+
+def present(params: _Params, check_mode: bool) -> dict[str, object]:
+    guard, manager = Firewall.of(params["pid_file"]), _running_manager(params["pid_file"])
     if manager and manager.labels.get("access") == "all" and not params["networks"]:
-        return {"changed": False, "table": "none"}
-    if manager and table.exists() and table.read().restricts:
-        return {"changed": False, "table": "kept"}
-    table.create({addresses.parse(port).port for port in params["ports"]}, check_only=check_mode)
-    return {"changed": True, "table": "new"}
+        return {"changed": False}
+    firewall.check()
+    if check_mode:
+        return {"changed": False}
+    return _write(guard, guard.read() if manager else Rules(), _matches(params["ports"], manager), params)
 
 
-def knock(params: _Params, _check_mode: bool) -> dict[str, object]:
-    return {"changed": False, "sources": knocks.send(params["ports"], params["mark"])}
+def admitted(params: _Params, _check_mode: bool) -> dict[str, object]:
+    """Admit to every firewall, because another controller may know the manager under another name.
+
+    That also restores a table that is gone. If a manager has lost both, ``unguarded`` has its labels.
+    """
+    found = {guard: rules for guard in Firewall.all() if (rules := guard.read()).matches}
+    result: dict[str, object] = {"changed": False}
+    for guard, rules in found.items():
+        reply = _write(guard, rules, rules.matches, params)
+        result |= reply | {"changed": result["changed"] or reply["changed"]}
+    for pid_file in {params["pid_file"], *identity.running_pid_files()}:
+        with contextlib.suppress(StateFolderError):  # another user's node
+            labels = record.labels if (record := identity.running_record(pid_file)) else {}
+            api = labels.get("api_address", "")
+            needs_guard = api in params["ports"] and labels.get("access") != "all"
+            if needs_guard and not addresses.parse(api).is_loopback and Firewall.of(pid_file) not in found:
+                result["unguarded"] = labels
+    return result
 
 
-def admit(params: _Params, _check_mode: bool) -> dict[str, object]:
-    """Admit to every table, because another controller may know the manager under another name."""
-    unknown, strangers, changed = {knock["host"] for knock in params["knocks"]}, set(), False
-    for table in firewall.tables():
-        before = table.read()
-        senders = [(knock["host"], knocks.senders(knock, before.knocks)) for knock in params["knocks"]]
-        table.admit({address for _host, found in senders for address in found}, params["networks"])
-        after = table.read()
-        unknown &= set() if after.networks else {host for host, found in senders if not found}
-        strangers |= after.knocks.keys() - after.hosts
-        changed = changed or (before.hosts, before.networks) != (after.hosts, after.networks)
-    if params["pid_file"]:
-        manager = _running_manager(params["pid_file"])
-        firewall.FirewallTable.of(params["pid_file"]).restrict(params["ports"], manager.pid if manager else None)
-    return {"changed": changed, "unknown": sorted(unknown), "strangers": sorted(strangers)}
-
-
-def remove(params: _Params, check_mode: bool) -> dict[str, object]:
+def absent(params: _Params, check_mode: bool) -> dict[str, object]:
     """A manager that has died keeps its pid file, and its rules: a fault may restart it."""
-    table, pid_file = firewall.FirewallTable.of(params["pid_file"]), params["pid_file"]
-    is_unused = table.exists() and not (identity.read_record(pid_file) or _running_manager(pid_file))
+    guard, pid_file = Firewall.of(params["pid_file"]), params["pid_file"]
+    is_unused = guard in Firewall.all() and not (identity.read_record(pid_file) or _running_manager(pid_file))
     if is_unused and not check_mode:
-        table.remove()
+        guard.remove()
     return {"changed": is_unused}
 
 
 def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    act = {"recording": record, "knocked": knock, "admitted": admit, "absent": remove}[module.params["state"]]
+    act = {"present": present, "admitted": admitted, "absent": absent}[module.params["state"]]
     try:
         module.exit_json(**act(module.params, module.check_mode))
-    except firewall.FirewallError as error:
-        module.fail_json(msg=str(error))
+    except FirewallError as error:
+        module.fail_json(msg=str(error), _is_address=isinstance(error, _AddressError))
 
 
 if __name__ == "__main__":

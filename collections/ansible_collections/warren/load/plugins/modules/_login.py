@@ -12,6 +12,11 @@ module: _login
 short_description: (internal) Check the login to a host and find its state folder
 author: warren.load contributors (@warren-load)
 description: Internal.
+options:
+  finds_client:
+    description: Whether to find the address from which the controller logs in, too.
+    type: bool
+    default: false
 """
 
 EXAMPLES = "\n# Internal.\n"

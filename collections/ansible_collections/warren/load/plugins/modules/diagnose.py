@@ -64,6 +64,10 @@ options:
     description: Private. Whether the cluster is known only by one address.
     type: bool
     default: false
+  _unguarded:
+    description: Private. What to say about managers that have lost their firewall.
+    type: dict
+    default: {}
   folder:
     description: The folder with the evidence.
     type: path

@@ -177,7 +177,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.node.containers import containerd, runtimes
 from ..module_utils.node.inspection import host
 from ..module_utils.node.processes import identity, warren_nodes
-from ..module_utils.node.processes.targets import Target, find_all
+from ..module_utils.node.processes.targets import Target, find_all, other_servers
 from ..module_utils.node.system import addresses
 from ..module_utils.records.host_report import Membership, ProcessFacts, ProgramFacts, is_hollow
 from ..module_utils.text import untrusted
@@ -261,11 +261,13 @@ def main() -> None:
     began = time.time()
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     params = module.params
-    processes, absent, unidentified = [], {}, []
+    processes, absent, servers, unidentified = [], {}, {}, []
     try:
         for target, pid, why_absent in find_all([Target(**raw) for raw in params["processes"]], params["_cluster"]):
             if pid is None:
                 absent[target.name] = why_absent
+                if found := other_servers(target):
+                    servers[target.name] = found
                 continue
             program, reason = host.identify_program(pid)
             if program is None:
@@ -288,6 +290,7 @@ def main() -> None:
         "absent": absent,
         "unavailable": [*unavailable, *unidentified],
         "containerd_running": params["kind"] == "worker" and containerd.is_listening(containerd_socket),
+        **({"_servers": servers} if servers else {}),
         **({"_runtimes": sockets} if sockets else {}),
         **({"_found": list(filter(os.path.lexists, params["_look_for"]))} if params["_look_for"] else {}),
     }

@@ -33,18 +33,32 @@ def test_a_new_worker_and_a_new_controller_are_admitted(hosts: SshHosts) -> None
     hosts.start(HOSTS | {"worker-2": "workers"})
     hosts.play("cluster-up")
 
-    other, stranger = hosts.add_address(200), hosts.add_address(201)
+    other, stranger = hosts.stranger(), hosts.stranger(201)
     assert not hosts.answers(other, "manager-1")
-    manager = hosts.there().hosts["manager-1"].address
-    subprocess.run(["ip", "route", "add", manager, "dev", f"wl-{hosts.name}", "src", other], check=True)
+    subprocess.run(["ip", "address", "add", f"{other}/24", "dev", f"wl-{hosts.name}"], check=True)
     hosts.environment["XDG_STATE_HOME"] = str(hosts.folder / "state/other")
     assert "worker-2" in hosts.play("cluster-status", warren_load_binary="", warren_load_cluster="another-name")
+    assert hosts.answers(other, "manager-1")
     assert not hosts.answers(stranger, "manager-1")
 
     hosts.play("cluster-status", warren_load_access_from=stranger)
     assert hosts.answers(stranger, "manager-1")
     hosts.play("cluster-down", warren_load_binary="")
     assert hosts.run("manager-1", RULES) == ""
+
+
+def test_a_firewall_that_is_gone_is_red_until_cluster_up_restores_it(hosts: SshHosts) -> None:
+    hosts.play("cluster-up")
+    assert "Warren's ports on manager-1 answer only" in hosts.play("cluster-status")
+    hosts.run("manager-1", "pkill -x nft; while pgrep -x nft; do sleep 0.1; done; nft flush ruleset")
+    for playbook in ("diagnose", "cluster-status"):
+        said = hosts.play(playbook, 2, warren_load_binary="")
+        assert "The firewall of manager-1 is gone" in " ".join(said.split())
+    assert hosts.answers(hosts.stranger(), "manager-1")
+
+    assert hosts.paste(next(line for line in said.splitlines() if "cluster-up.yml" in line)).returncode == 0
+    assert not hosts.answers(hosts.stranger(), "manager-1")
+    hosts.play("cluster-status")
 
 
 def test_a_host_without_nft_is_refused_unless_all_may_connect(hosts: SshHosts) -> None:
@@ -55,7 +69,7 @@ def test_a_host_without_nft_is_refused_unless_all_may_connect(hosts: SshHosts) -
 
     hosts.play("cluster-up", warren_load_access_from="all")
     hosts.play("cluster-up")
-    assert hosts.answers(hosts.add_address(200), "manager-1")
+    assert hosts.answers(hosts.stranger(), "manager-1")
 
 
 @pytest.mark.parametrize("moment", ["Warren's ports on manager-1 answer only", "create "])

@@ -9,15 +9,23 @@ are not judged. The hosts have no systemd, so the test starts containerd.
 
 from __future__ import annotations
 
+import collections
+import contextlib
+import itertools
 import json
 import os
 import re
+import socket
+import threading
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 import yaml
 
 from ansible_collections.warren.load.tests.support import container_worlds, documented
+from ansible_collections.warren.load.tests.support.plays import eventually
 from ansible_collections.warren.load.tests.support.ssh_hosts import USER, SshHosts, made
 
 WARREN = os.environ.get("WARREN_BINARY", "")
@@ -67,12 +75,15 @@ def write_inventory(hosts: SshHosts, ssh_options: str = "") -> Path:
     return folder
 
 
+def recipe(inventory: Path) -> list[str]:
+    return [line.replace("inventories/lab", str(inventory)) for line in documented.code_lines(GUIDE)]
+
+
 def test_the_recipe_passes_and_the_offered_command_loads_every_worker(tmp_path: Path) -> None:
     with made(tmp_path, {"manager-1": "managers"} | dict.fromkeys(WORKERS, "workers")) as hosts:
         for name in WORKERS:
             container_worlds.start_containerd(hosts, name)
-        inventory = str(write_inventory(hosts))
-        up, load, down = (line.replace("inventories/lab", inventory) for line in documented.code_lines(GUIDE))
+        up, load, down = recipe(write_inventory(hosts))
 
         def output_of(line: str) -> str:
             done = hosts.paste(line)
@@ -100,10 +111,54 @@ def test_the_recipe_passes_and_the_offered_command_loads_every_worker(tmp_path: 
             assert hosts.run(name, "pgrep -af '[w]arren-load|[c]ontainerd-shim'") == ""
 
 
+@contextlib.contextmanager
+def intruding(hosts: SshHosts) -> Iterator[None]:
+    """Let a stranger try the manager's ports all the while, and fail if it gets an answer."""
+    address, manager, done = hosts.stranger(), hosts.there().hosts["manager-1"].address, threading.Event()
+
+    def intrude() -> collections.Counter[int]:
+        outcomes: collections.Counter[int] = collections.Counter()
+        for port in itertools.islice(itertools.cycle((8080, 7946, 8000)), 100_000):
+            with socket.socket() as client:
+                client.settimeout(0.2)
+                client.bind((address, 0))
+                outcomes[client.connect_ex((manager, port))] += 1
+            if done.wait(0.01):
+                break
+        return outcomes
+
+    with ThreadPoolExecutor() as pool:
+        attempts = pool.submit(intrude)
+        try:
+            yield
+        finally:
+            done.set()
+    assert attempts.result().total() > 100
+    assert not attempts.result()[0]
+
+
+def test_no_stranger_gets_in_after_a_flush_or_without_the_holder(tmp_path: Path) -> None:
+    with made(tmp_path, {"manager-1": "managers"} | dict.fromkeys(WORKERS, "workers")) as hosts, intruding(hosts):
+        for name in WORKERS:
+            container_worlds.start_containerd(hosts, name)
+        up, load, down = recipe(write_inventory(hosts))
+        assert hosts.paste(up).returncode == 0
+        for number, damage in enumerate(("nft flush ruleset", "pkill -KILL -x nft")):
+            output = tmp_path / f"output-{number}"
+            with ThreadPoolExecutor() as pool:
+                run = pool.submit(hosts.paste, f"{load} >{output}")
+                eventually(lambda output=output: output.exists() and "\ncreate " in output.read_text(), 300)
+                assert hosts.run("manager-1", damage) == ""
+            assert run.result().returncode == 0, output.read_text()
+            assert hosts.run("manager-1", "nft list tables").count("warren_load_") == 1
+        assert hosts.paste(down).returncode == 0
+        assert hosts.run("manager-1", "nft list ruleset; pgrep -x nft") == ""
+
+
 def test_the_recipe_passes_behind_a_bastion_and_beside_the_users_rules(tmp_path: Path) -> None:
     """The bastion carries the logins, and is the NAT gateway of the worker that gets the containers."""
     groups = {"manager-1": "managers"} | dict.fromkeys(WORKERS, "workers") | {"bastion": "others"}
-    with made(tmp_path, groups) as hosts:
+    with made(tmp_path, groups) as hosts, intruding(hosts):
         address = {name: host.address for name, host in hosts.there().hosts.items()}
         for name in WORKERS:
             container_worlds.start_containerd(hosts, name)
@@ -115,13 +170,13 @@ def test_the_recipe_passes_behind_a_bastion_and_beside_the_users_rules(tmp_path:
         rules = hosts.run("manager-1", "nft list ruleset")
         login = f"-i {tmp_path}/login -o StrictHostKeyChecking=accept-new -o UserKnownHostsFile={tmp_path}/known_hosts"
         inventory = write_inventory(hosts, f'-o ProxyCommand="ssh {login} -W %h:%p {USER}@{address["bastion"]}"')
-        up, load, down = (line.replace("inventories/lab", str(inventory)) for line in documented.code_lines(GUIDE))
-        stranger = hosts.add_address(200)
+        up, load, down = recipe(inventory)
 
-        assert hosts.paste(up).returncode == 0
-        assert not any(hosts.answers(stranger, "manager-1", port) for port in (8080, 7946, 8000))
+        refused = hosts.paste(up)
+        assert refused.returncode == 2
+        assert "behind NAT or a proxy, in warren_load_access_from" in " ".join(refused.stdout.split())
+        assert hosts.paste(f"{up} -e warren_load_access_from={address['bastion']}").returncode == 0
         assert hosts.answers(hosts.there().gateway, "manager-1", 8000)
-        assert address[WORKERS[0]] not in hosts.run("manager-1", "nft list ruleset").split()
         assert hosts.paste(load).returncode == 0
         assert hosts.paste(down).returncode == 0
         assert hosts.run("manager-1", "nft list ruleset") == rules

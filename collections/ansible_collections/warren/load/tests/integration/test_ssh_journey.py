@@ -49,7 +49,7 @@ def test_from_cluster_up_to_cluster_down(tmp_path: Path) -> None:
         }
         hosts.play("cluster-up", **settings)
         assert changed(hosts.play("cluster-up", **settings)) == {"0"}
-        stranger, controller = hosts.add_address(200), hosts.there().gateway
+        stranger, controller = hosts.stranger(), hosts.there().gateway
         assert all(hosts.answers(controller, name) for name in LOGINS)
         assert not any(hosts.answers(stranger, name, port) for name in LOGINS for port in (8080, 7946))
 

@@ -54,8 +54,11 @@ def test_programs_are_units_from_up_to_down(tmp_path: Path) -> None:
         assert units() == ["warren-load-units-manager-1.service"]
         shown = host.run("systemctl", "show", *units(), "--property=ActiveState,Restart,KillMode").stdout
         assert set(shown.split()) == {"ActiveState=active", "Restart=no", "KillMode=control-group"}
+        holders = ("systemctl", "list-units", "--plain", "--no-legend", "--type=scope")
+        assert "Firewall of a Warren manager" in host.run(*holders).stdout
         play("cluster-down")
         assert units() == []
+        assert "Firewall" not in host.run(*holders).stdout
 
 
 def test_a_restarted_follower_outlives_its_watchdog_and_leaves_no_unit(sandbox) -> None:

@@ -245,14 +245,14 @@ class SshHosts(netns.Hosts):
         assert PASSWORD not in done.stdout
         return done.stdout
 
-    def add_address(self, last: int) -> str:
-        """Give the controller's machine another address in the hosts' network, and return it."""
+    def stranger(self, last: int = 200) -> str:
+        """Return an address in the hosts' network from which this machine can connect, but that no link of it has."""
         address = f"{self.range.rpartition('.')[0]}.{last}"
-        subprocess.run(["ip", "address", "replace", f"{address}/24", "dev", f"wl-{self.name}"], check=True)
+        subprocess.run(["ip", "route", "replace", "local", address, "dev", f"wl-{self.name}"], check=True)
         return address
 
     def answers(self, source: str, name: str, port: int = 8080) -> bool:
-        """Whether a host accepts a connection from one of the controller's addresses."""
+        """Whether a host accepts a connection from the controller's address or a stranger's."""
         with socket.socket() as client:
             client.settimeout(10)
             client.bind((source, 0))

@@ -9,10 +9,14 @@ A module returns it as ``_symptom``. Only the controller knows who started the n
 from __future__ import annotations
 
 import os
+import re
 from typing import TypedDict
 
 # What happened.
 EXITED, TIMED_OUT, NO_CONNECTION, WRONG_REPLY, NO_WORKERS = "exited", "timed out", "no connection", "reply", "workers"
+NETWORK_ERROR = re.compile(
+    r"time(d )?out|deadline ?exceeded|no route|unreachable|connection (refused|reset)|no such host", re.IGNORECASE
+)
 
 
 class Symptom(TypedDict):

@@ -90,6 +90,7 @@ class HostReport(TypedDict, total=False):
     host: HostFacts
     processes: list[ProcessFacts]
     absent: dict[str, str]
+    _servers: dict[str, list[str]]  # for an absent manager, the addresses on which it may listen instead
     unavailable: list[str]
     _runtimes: Runtimes
     _found: list[str]

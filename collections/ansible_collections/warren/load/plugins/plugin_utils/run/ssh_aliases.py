@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find the address behind a name that only the SSH configuration knows."""
+"""Ask ssh how it reaches a host: at which address behind an alias, and whether through another host."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ from ansible import constants
 from ansible.errors import AnsibleError
 from ansible.plugins.loader import connection_loader
 
+from ...module_utils.node.system import addresses
 from ..ansible_glue import connections
 from ..ansible_glue.variables import Variables
 
@@ -25,8 +26,23 @@ _RESOLVE = "import socket, sys; socket.getaddrinfo(sys.argv[1], None)"
 
 def real_name(name: str, host_variables: Variables) -> str:
     """Return the HostName to which Ansible's ssh connects for ``name``, unless this machine can resolve ``name``."""
-    if connections.of(host_variables).plugin not in ("ssh", "smart"):
-        return name
+    hostname = _configuration(name, host_variables).get("hostname", name)
+    return hostname if hostname.lower() != name.lower() and not _resolves(name) else name
+
+
+def is_direct(host_variables: Variables) -> bool:
+    """Return whether ssh is known to connect to the host itself, and not to a jump host, a proxy or a tunnel."""
+    name = connections.of(host_variables).address or str(host_variables["inventory_hostname"])
+    options = _configuration(name, host_variables)
+    is_tunnel = addresses.parse(f"[{options.get('hostname', 'localhost')}]:22").is_loopback
+    return not (is_tunnel or options.keys() & {"proxyjump", "proxycommand"})
+
+
+def _configuration(name: str, host_variables: Variables) -> dict[str, str]:
+    """Return the options with which Ansible's ssh connects to ``name``, or {} if they are unknown."""
+    connection = connections.of(host_variables)
+    if connection.plugin not in ("ssh", "smart"):
+        return {}
     try:
         ssh_variables = {
             key: host_variables[key] for key in (f"ansible_{option}" for option in _OPTIONS) if key in host_variables
@@ -38,17 +54,23 @@ def real_name(name: str, host_variables: Variables) -> str:
             )
             for option in _OPTIONS
         )
-        return _ask_ssh(name, (str(program), *(word for text in options for word in shlex.split(text or ""))))
+        user = ("-l", connection.user) if connection.user else ()  # a Match block may ask for it
+        return _ask_ssh(name, (str(program), *user, *(word for text in options for word in shlex.split(text or ""))))
     except AnsibleError, OSError, ValueError, subprocess.TimeoutExpired:
-        return name  # the login reports what is wrong
+        return {}  # the login reports what is wrong
 
 
 @functools.cache
-def _ask_ssh(name: str, command: tuple[str, ...]) -> str:
-    lines = _run(*command, "-G", "--", name).stdout.splitlines()
-    hostname = next((line.removeprefix("hostname ") for line in lines if line.startswith("hostname ")), name)
-    is_alias = hostname.lower() != name.lower() and _run(sys.executable, "-ISc", _RESOLVE, name).returncode
-    return hostname if is_alias else name
+def _ask_ssh(name: str, command: tuple[str, ...]) -> dict[str, str]:
+    return dict(line.partition(" ")[::2] for line in _run(*command, "-G", "--", name).stdout.splitlines())
+
+
+@functools.cache
+def _resolves(name: str) -> bool:
+    try:
+        return not _run(sys.executable, "-ISc", _RESOLVE, name).returncode
+    except subprocess.TimeoutExpired:
+        return True
 
 
 def _run(*command: str) -> subprocess.CompletedProcess[str]:

@@ -96,8 +96,7 @@ def collect(run: Run, host: StageHost, name: str) -> None:
 
 
 RUN_STAGES: dict[str, Callable[[Run, StageHost], Result | None]] = {
-    "knock": firewalls.knock,
-    "admit_controller": firewalls.admit_controller,
+    "admit_clients": firewalls.admit,
     "check": check_inputs,
     "choose_hosts_for_cluster": survey.choose_hosts_for_cluster,
     "survey": survey.survey,
@@ -107,7 +106,6 @@ RUN_STAGES: dict[str, Callable[[Run, StageHost], Result | None]] = {
     "replace": survey.replace,
     "create_sandbox_hosts": sandbox_hosts.create,
     "create_manager_namespaces": manager_namespaces.create,
-    "record_knocks": firewalls.record_knocks,
     "restrict_ports": firewalls.restrict,
     "try_container": container_trial.start,
     "count_starts": node_starts.count,

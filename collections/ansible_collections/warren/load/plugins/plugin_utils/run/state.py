@@ -300,8 +300,8 @@ class RunState:
         self.differences = FileMapping[list[NodeDifference]](self.folder / Lifetime.CHECK / "differences")  # by host
         self.running_workers = FileMapping[Result](self.folder / Lifetime.CHECK / "running-workers")  # labels by host
         self.registries = FileMapping[bool](self.folder / Lifetime.CHECK / "registries")  # see find_registry()
-        self.firewalls = FileMapping[Result](self.folder / Lifetime.CHECK / "firewalls")  # by manager's host
-        self.knocks = FileMapping[dict[str, list[str]]](self.folder / Lifetime.CHECK / "knocks")  # see knocks.send()
+        self.firewall_obstacles = FileMapping[str](self.folder / Lifetime.CHECK / "firewall-obstacles")  # by host
+        self.firewalls = FileMapping[Result](self.folder / "firewalls")  # by host; read before a run's check begins
         self.missing_workers = FileMapping[MissingWorker](self.folder / Lifetime.CHECK / "missing-workers")
         self.start_crashes = FileMapping[StartCrashRow](self.folder / Lifetime.CHECK / "start-crashes")  # by node
         self.failed_starts = FileMapping[FailedStart](self.folder / Lifetime.CHECK / "failed-starts")

@@ -32,6 +32,7 @@
     _ours: "{{ cluster_settings.ours }}"
     _embedded: "{{ cluster_settings['_embedded'] }}"
     _endpoint: "{{ cluster_settings.endpoint | length > 0 }}"
+    _unguarded: "{{ lookup('warren.load._run', 'unguarded') }}"
     folder: "{{ cluster_evidence_dir }}"
   register: cluster_diagnosis
   vars:

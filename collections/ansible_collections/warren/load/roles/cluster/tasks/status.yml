@@ -45,3 +45,10 @@
         cluster_lookers: >-
           {{ hostvars | dict2items | selectattr('value.cluster_seen', 'defined') | selectattr('value.cluster_seen.seen', 'defined')
              | selectattr('value.cluster_seen.seen.containers') | map(attribute='key') | list }}
+
+    - name: Check that the managers keep strangers out
+      ansible.builtin.fail:
+        msg: "{{ cluster_unguarded.what }} {{ cluster_unguarded.remedy }}"
+      vars:
+        cluster_unguarded: "{{ lookup('warren.load._run', 'unguarded') }}"
+      when: cluster_unguarded | length > 0

@@ -17,6 +17,7 @@ import typing as t
 from ...api.hollow_nodes import is_numbered
 from ...api.images import image_name_error
 from ...api.timers import HEARTBEAT
+from ...node.processes.warren_nodes import address_remedy
 from ...node.symptoms import NO_CONNECTION, NO_WORKERS, WRONG_REPLY, Symptom, symptom
 from ...records import defaults
 from ...records.host_report import HostFacts, HostReport, worker_nodes
@@ -147,22 +148,24 @@ def _forecast(view: ClusterView, required: Requirements) -> Forecast:
     return required.forecast(view.workers_ready, foreign_services=bool(view.services_foreign))
 
 
-def unreachable_message(details: str, hosts: list[HostReport]) -> str:
-    """Return an error message that explains why no manager can be reached and how to fix it."""
-    problem = f"no manager can be reached: {details}"
-    unreachable = [host["name"] for host in hosts if host.get("unreachable")]
-    if unreachable:
+def missing_manager_cause(hosts: list[HostReport]) -> str:
+    """Return what the hosts show about why no manager answers, with the remedy. Return "" if a manager may run."""
+    if any(process["kind"] == "manager" for host in hosts for process in host.get("processes", ())):
+        return ""
+    for name, servers in (row for host in hosts for row in host.get("_servers", {}).items()):
+        found = f"{name} has no manager at that address, but a server on {truncate_list(servers)}."
+        return f"{found} {address_remedy(servers)}"
+    if unreachable := [host["name"] for host in hosts if host.get("unreachable")]:
         return (
-            f"{problem}, and Ansible cannot log in to {truncate_list(unreachable)} either: start the machine (for a "
-            f"Lima VM, run limactl start {unreachable[0]}), or correct its ansible_host"
+            f"Ansible cannot log in to {truncate_list(unreachable)} either: start the machine (for a Lima VM, run "
+            f"limactl start {unreachable[0]}), or correct its ansible_host."
         )
-    absent = [name for host in hosts for name in host.get("absent", {})]
-    if absent:
+    if absent := [name for host in hosts if host["host"].get("kind") != "worker" for name in host.get("absent", {})]:
         return (
-            f"{problem}, and no manager process runs for {truncate_list(absent)}: start it with warren cluster init, "
-            "or with the playbook cluster-up and warren_load_binary (without a binary, cluster-up starts the sandbox)"
+            f"No manager process runs for {truncate_list(absent)}: start it with warren cluster init, or with the "
+            "playbook cluster-up and warren_load_binary (without a binary, cluster-up starts the sandbox)."
         )
-    return f"{problem}; start the cluster, or correct warren_load_endpoint or the managers' addresses in the inventory"
+    return ""
 
 
 def no_leader_message(found: ClusterView, waited: float) -> str:
@@ -230,8 +233,8 @@ def _membership_errors(view: ClusterView, required: Requirements) -> Iterator[st
         elif _may_be_voter(manager, view):
             if manager.listed:
                 yield (
-                    f"Manager {manager.name} ({manager.api_address}) does not answer: start it, correct its "
-                    "warren_load_api_address, or take it out of the inventory's group managers."
+                    f"Manager {manager.name} ({manager.api_address}) does not answer: see with diagnose.yml whether it "
+                    "runs there and can be reached, or take it out of the inventory's group managers."
                 )
         elif view.dialect == "containers" and len(view.voters) == 1:
             yield (

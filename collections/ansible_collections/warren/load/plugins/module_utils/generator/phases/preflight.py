@@ -21,9 +21,9 @@ from ..checks.preflight_checks import (
     cluster_symptoms,
     findings,
     memory_needed,
+    missing_manager_cause,
     no_leader_message,
     refusals,
-    unreachable_message,
 )
 from ..claims.claim import Claim
 from ..claims.claims import Claimant
@@ -84,11 +84,11 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
             result.retries = dict(query.retries)
             return result
     except Unreachable as error:
-        if error.method:
+        # The inventory's hosts explain the failure only if the managers were taken from the inventory.
+        if error.method or not (cause := missing_manager_cause(options.hosts if options.listed else [])):
             raise
-        # Use the inventory's hosts to explain the failure only if the managers were taken from the inventory.
-        message = unreachable_message(error.details, options.hosts if options.listed else [])
-        raise _Refusal(message, symptom(NO_CONNECTION, f"No manager can be reached: {error.details}")) from error
+        observed = symptom(NO_CONNECTION, f"No manager can be reached: {error.details}")
+        raise _Refusal(f"{observed['text']}. {cause}", observed) from error
 
 
 async def _check_and_claim(cluster: Cluster, view: ClusterView, options: Options, retries: Retries) -> PreflightResult:

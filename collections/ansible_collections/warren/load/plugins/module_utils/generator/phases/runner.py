@@ -68,7 +68,7 @@ def error_message(error: Exception) -> str:
     elif isinstance(error, WarrenError) and refuses_client(error):
         text = f"the cluster does not accept this client ({error}): {CERTIFICATE_REMEDY}"
     elif isinstance(error, Unreachable) and not error.method:
-        text = f"no manager can be reached: {error.details}; start the cluster, or correct the managers' addresses"
+        text = f"no manager can be reached: {error.details}; check that one runs there, and any firewall"
     elif isinstance(error, NoLeader):
         text = f"the cluster has no leader: {error.details}; check that a majority of its managers is running"
     elif isinstance(error, Unimplemented):
@@ -158,7 +158,9 @@ def _run_or_fail(
     try:
         return run(body)
     except (WarrenError, ValueError, state_folder.StateFolderError) as error:
-        observed = {"_symptom": _symptom(error)} if isinstance(error, WarrenError) else {}
+        observed: dict[str, object] = {"_symptom": _symptom(error)} if isinstance(error, WarrenError) else {}
+        if isinstance(error, Unreachable) and not error.method:
+            observed["_unreached_managers"] = [manager["api_address"] for manager in module.params["managers"]]
         details = {**observed, **getattr(error, "returned", {}), **_disk_state(log)}
         _fail(module, msg=untrusted.sanitise_text(error_message(error)), **details)
     except Exception as error:

@@ -60,14 +60,15 @@ class LogSymptom(TypedDict):
 class ProcessState(TypedDict, total=False):
     """The current state of one process.
 
-    If the process was not found, ``why`` gives the reason. If its metrics or pprof endpoint could not be read,
-    ``page`` holds the error message.
+    If the process was not found, ``why`` gives the reason, and ``servers`` the addresses on which it may listen
+    instead. If its metrics or pprof endpoint could not be read, ``page`` holds the error message.
     """
 
     name: str
     kind: str
     pid: int | None
     why: str
+    servers: list[str]
     rss: int | None
     log_file: str | None
     signs: dict[str, LogSymptom]
@@ -161,6 +162,7 @@ def _process_row(target: targets.Target, pid: int | None, why: str) -> ProcessSt
         "kind": target.kind,
         "pid": pid,
         "why": why,
+        "servers": [] if pid else targets.other_servers(target),
         "rss": usage.rss if usage else None,
         "log_file": log,
         "signs": _find_symptoms(log, pid) if log else {},
@@ -207,7 +209,7 @@ def _port_owner(port: int, pids: list[int]) -> str:
         socket.create_connection(("127.0.0.1", port), timeout=0.5).close()
     except OSError:
         return "free"
-    return "ours" if any(process_table.is_listening(pid, port) for pid in pids) else "other"
+    return "ours" if any(process_table.is_listening(pid, port) is not False for pid in pids) else "other"
 
 
 def _find_symptoms(path: str, pid: int | None) -> dict[str, LogSymptom]:

@@ -1,147 +1,186 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Restricts a manager's ports to admitted addresses, with an nftables table that holds nothing else.
+"""Restricts a manager's ports to admitted addresses, with two nftables tables that have the same rules.
 
-A packet must pass all tables, so ours can neither open a port that the user's rules close, nor be overruled by them.
-It uses no connection tracking, which would cost every packet of the host.
+One table belongs to a waiting nft process, its *holder*, so no flush or reload removes it. The other is a plain table,
+which outlives the holder. A packet must pass all tables, so ours neither open a port that the user's rules close, nor
+are overruled by them. They use no connection tracking, which would cost every packet of the host.
 """
 
 from __future__ import annotations
 
-import collections
+import contextlib
 import hashlib
-import json
 import os
+import re
 import shutil
-import typing as t
-from collections.abc import Collection, Iterable, Sequence
+import subprocess
+import time
+from dataclasses import dataclass
 
-from ..system import addresses, commands, process_table
+from ..system import addresses, commands, namespaces, process_table, systemd
 
 PREFIX = "warren_load_"
 SYSTEM_PATH = "/usr/sbin:/sbin"  # su leaves these out of PATH
 TIMEOUT = 30.0
+HOLDER_VARIABLE = "WARREN_LOAD_HOLDS"  # marks a holder with the name of its firewall
 _FAMILIES = {"ip": "ipv4_addr", "ip6": "ipv6_addr"}
+# In a scope of its own, a holder outlives the login session.
+_OWN_SCOPE = ("systemd-run", "--quiet", "--scope", "--collect", "--description=Firewall of a Warren manager")
 
 
 class FirewallError(Exception):
-    """nft is missing or has failed. The message is a clause."""
+    """The firewall cannot be set up. The message is a clause, with the remedy."""
 
 
-def _nft(*arguments: str) -> str:
-    program = shutil.which("nft", path=f"{os.environ.get('PATH', '')}:{SYSTEM_PATH}")
-    if not program:
-        raise FirewallError("the program nft is missing")
-    if os.geteuid() != 0:
-        raise FirewallError("its tasks do not run as root")
-    output, error = commands.run([program, *arguments], TIMEOUT)
-    if error:
-        raise FirewallError(f"nft failed ({error.partition('; ')[0]})")
-    return output
+@dataclass(frozen=True)
+class Rules:
+    """The ports that are closed, as matches for nft, and the sources that may use them all the same."""
+
+    matches: frozenset[str] = frozenset()
+    hosts: frozenset[str] = frozenset()
+    networks: frozenset[str] = frozenset()
+
+    @classmethod
+    def parse(cls, listing: str) -> Rules:
+        def elements(kind: str) -> frozenset[str]:
+            lists = re.findall(rf"set {kind}_ip6? {{[^{{}}]*{{([^}}]*)", listing)
+            return frozenset(" ".join(lists).replace(",", " ").split())
+
+        return cls(frozenset(re.findall(r"(\S.*) jump sources", listing)), elements("hosts"), elements("networks"))
+
+    def table(self, name: str, flags: str = "") -> str:
+        """Return the definition of a table with these rules, in one line."""
+        sets, accepts = "", ""
+        for family, key in _FAMILIES.items():
+            for kind, sources, options in (
+                ("hosts", self.hosts, ""),
+                ("networks", self.networks, "flags interval; auto-merge;"),
+            ):
+                members = ", ".join(sorted(source for source in sources if _family(source) == family))
+                elements = f"elements = {{ {members} }};" if members else ""
+                sets += f"set {kind}_{family} {{ type {key}; {options} {elements} }}; "
+                accepts += f"{family} saddr @{kind}_{family} accept; "
+        jumps = "".join(f"{match} jump sources; " for match in sorted(self.matches))
+        return (
+            f"table inet {name} {{ {flags} {sets}chain sources {{ iif lo accept; {accepts}reject with tcp reset; }}; "
+            f"chain ports {{ type filter hook input priority -10; {jumps}}}; }}\n"
+        )
+
+
+def matches(address: addresses.Address) -> list[str]:
+    """Return the matches for the packets that can reach a server at this address from another host."""
+    if address.is_wildcard:
+        return [f"tcp dport {address.port}"]  # Go listens there for both families
+    ips = (ip for ip in address.ips if not addresses.Address(ip, address.port).is_loopback)
+    return [f"{_family(ip)} daddr {ip} tcp dport {address.port}" for ip in ips]
 
 
 def _family(network: str) -> str:
     return "ip6" if ":" in network else "ip"
 
 
-def _listed(items: Iterable[object]) -> str:
-    return "{ " + ", ".join(map(str, items)) + " }"
+def _program() -> str:
+    program = shutil.which("nft", path=f"{os.environ.get('PATH', '')}:{SYSTEM_PATH}")
+    if not program:
+        raise FirewallError("the program nft is missing: install nftables there")
+    if os.geteuid() != 0:
+        raise FirewallError("its tasks do not run as root: set ansible_become to true")
+    return program
 
 
-def tables() -> list[FirewallTable]:
-    """Return this host's tables of all managers."""
-    names = (row["table"]["name"] for row in json.loads(_nft("--json", "list", "tables"))["nftables"] if "table" in row)
-    return [FirewallTable(name) for name in names if name.startswith(PREFIX)]
+def _nft(*arguments: str, script: str = "") -> str:
+    output, error = commands.run([_program(), *arguments], TIMEOUT, stdin=script)
+    if error:
+        raise FirewallError(f"nft failed ({error.partition('; ')[0]}): repair nftables there")
+    return output
 
 
-class FirewallTable:
-    """The table of one manager. Each change is one transaction. The methods raise FirewallError."""
+def _tables() -> list[str]:
+    return sorted(re.findall(rf"^table inet ({PREFIX}\w+)", _nft("list", "tables"), re.MULTILINE))
 
-    def __init__(self, name: str) -> None:
-        self.name = name
-        self._id = f"inet {name}"
+
+def check() -> None:
+    """Raise FirewallError unless this host can have a firewall. Changes nothing."""
+    _nft("--check", "--file", "-", script=Rules().table(f"{PREFIX}check"))
+    try:
+        _nft("--check", "--file", "-", script=Rules().table(f"{PREFIX}check", "flags owner;"))
+    except FirewallError as error:
+        found = f"{_nft('--version').partition(' (')[0].strip()} on Linux {os.uname().release}"
+        raise FirewallError(f"it has {found}: upgrade it to nftables 0.9.9 and Linux 5.13, or later") from error
+
+
+@dataclass(frozen=True)
+class Firewall:
+    """The tables of one manager. The methods raise FirewallError."""
+
+    name: str  # of the plain table; that of the held one begins with it
 
     @classmethod
-    def of(cls, pid_file: str) -> FirewallTable:
+    def of(cls, pid_file: str) -> Firewall:
         return cls(PREFIX + hashlib.sha256(os.fsencode(os.path.realpath(pid_file))).hexdigest()[:12])
 
-    def exists(self) -> bool:
-        return any(table.name == self.name for table in tables())
+    @classmethod
+    def all(cls) -> set[Firewall]:
+        """Return this host's firewalls. Without nft or root, there are none."""
+        try:
+            return {cls(table.partition("_held_")[0]) for table in _tables()}
+        except FirewallError:
+            return set()
 
-    def create(self, knock_ports: Collection[int], *, check_only: bool = False) -> None:
-        """Replace the table with one that records the knocks at these ports, and restricts nothing yet."""
-        # All tables record a knock before any of them rejects it.
-        script = [
-            *self._removal(),
-            f"add table {self._id}",
-            f"add chain {self._id} knocks {{ type filter hook input priority -11; }}",
-            f"add chain {self._id} ports {{ type filter hook input priority -10; }}",
-            f"add chain {self._id} sources",
-            f"add rule {self._id} sources iif lo accept",
-        ]
-        for family, kind in _FAMILIES.items():
-            knock = f"{family} saddr . tcp option maxseg size"
-            script += [
-                f"add set {self._id} knocks_{family} {{ typeof {knock}; flags dynamic; timeout 30m; size 65535; }}",
-                f"add set {self._id} hosts_{family} {{ type {kind}; }}",
-                f"add set {self._id} networks_{family} {{ type {kind}; flags interval; auto-merge; }}",
-                f"add rule {self._id} knocks tcp dport {_listed(knock_ports)} tcp flags syn "
-                f"update @knocks_{family} {{ {knock} }}",
-                f"add rule {self._id} sources {family} saddr @hosts_{family} accept",
-                f"add rule {self._id} sources {family} saddr @networks_{family} accept",
-            ]
-        script.append(f"add rule {self._id} sources reject with tcp reset")
-        _nft(*(["--check"] if check_only else []), "\n".join(script))
+    def read(self) -> Rules:
+        """Return the rules that are in force. They have no matches if both tables are gone."""
+        listings = (commands.output([_program(), "list", "table", "inet", table], TIMEOUT) for table in self._tables())
+        return next((rules for rules in map(Rules.parse, listings) if rules.matches), Rules())
+
+    def write(self, rules: Rules) -> None:
+        """Put these rules into both tables. Only its holder can change the held one, so a new holder takes over."""
+        plain = rules.table(self.name)
+        _nft("--file", "-", script=self._removal() + plain)
+        held = f"{self.name}_held_{hashlib.sha256(plain.encode()).hexdigest()[:8]}"
+        if held not in self._tables():
+            earlier_holders = self._holders()
+            self._hold(held, rules)
+            namespaces.kill_holders(earlier_holders)
 
     def remove(self) -> None:
-        _nft("\n".join(self._removal()))
+        namespaces.kill_holders(self._holders())
+        _nft("--file", "-", script=self._removal())
+        for table in self._tables():
+            raise FirewallError(f"the table {table} is still there: stop the nft process that holds it")
 
-    def _removal(self) -> list[str]:
-        return [f"add table {self._id}", f"delete table {self._id}"]  # deleting a missing table is an error
+    def _removal(self) -> str:
+        return f"add table inet {self.name}\ndelete table inet {self.name}\n"  # deleting a missing table is an error
 
-    def read(self) -> Contents:
-        return Contents(json.loads(_nft("--json", "list", "table", *self._id.split()))["nftables"])
+    def _tables(self) -> list[str]:
+        return [table for table in _tables() if table.startswith(self.name)]
 
-    def admit(self, hosts: Iterable[str], networks: Sequence[str]) -> None:
-        """Add hosts. If there are ``networks``, they replace the earlier ones."""
-        script = [f"flush set {self._id} networks_{family}" for family in _FAMILIES if networks]
-        script += [f"add element {self._id} networks_{_family(network)} {{ {network} }}" for network in networks]
-        script += [f"add element {self._id} hosts_{_family(host)} {{ {host} }}" for host in hosts]
-        if script:
-            _nft("\n".join(script))
+    def _holders(self) -> list[int]:
+        mark = f"{HOLDER_VARIABLE}={self.name}".encode()
+        marked = (pid for pid in process_table.pids() if mark in process_table.environment(pid))
+        return [pid for pid in marked if process_table.is_trusted(pid) and not process_table.has_own_network(pid)]
 
-    def restrict(self, ports: Sequence[str], pid: int | None) -> None:
-        """Reject strangers at each ``host:port`` of the manager ``pid``, which is None before it starts."""
-        own_sockets = {sock.local for sock in process_table.tcp_sockets(pid)[0]} if pid else set()
-        matches = (_match(addresses.parse(port), own_sockets) for port in ports)
-        rules = [f"add rule {self._id} ports {match} jump sources" for match in dict.fromkeys(matches) if match]
-        _nft("\n".join([f"flush chain {self._id} ports", *rules]))
-
-
-def _match(address: addresses.Address, own_sockets: Collection[str]) -> str:
-    """Return the match for a port of Warren that leaves the host's other servers alone, or "" if there is none.
-
-    A build may listen on more addresses than it was given, so the match has them all if it can.
-    """
-    listeners = (text for text in process_table.listen_addresses(address.port) if text not in own_sockets)
-    others = [addresses.parse(text) for text in listeners]
-    if not others:
-        return f"tcp dport {address.port}"
-    if address.is_wildcard or any(other.is_wildcard or other.same_as(address) for other in others):
-        return ""  # Warren cannot listen there
-    return f"{_family(address.host)} daddr {address.host} tcp dport {address.port}"
-
-
-class Contents:
-    """What a table holds, from its listing in JSON."""
-
-    def __init__(self, listing: Sequence[dict[str, t.Any]]) -> None:
-        sets = {row["set"]["name"]: row["set"].get("elem", []) for row in listing if "set" in row}
-        self.restricts = any(row["rule"]["chain"] == "ports" for row in listing if "rule" in row)
-        self.hosts: set[str] = {host for family in _FAMILIES for host in sets[f"hosts_{family}"]}
-        self.networks = [element for family in _FAMILIES for element in sets[f"networks_{family}"]]
-        self.knocks: dict[str, set[int]] = collections.defaultdict(set)  # the segment sizes that each address sent
-        for element in (element for family in _FAMILIES for element in sets[f"knocks_{family}"]):
-            address, size = element["elem"]["val"]["concat"]
-            self.knocks[address].add(size)
+    def _hold(self, table: str, rules: Rules) -> None:
+        """Start an nft that creates the table, and then waits for ever: it has both ends of the pipe that it reads."""
+        reader, writer = os.pipe()
+        holder = subprocess.Popen(  # pylint: disable=ansible-bad-function,consider-using-with
+            [*(_OWN_SCOPE if systemd.is_available() else ()), _program(), "--interactive"],
+            stdin=reader,
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+            pass_fds=[writer],
+            cwd="/",
+            env={"PATH": os.environ.get("PATH", os.defpath), HOLDER_VARIABLE: self.name},
+            start_new_session=True,
+        )
+        os.close(reader)
+        with contextlib.suppress(BrokenPipeError), open(writer, "w", encoding="utf-8") as pipe:
+            pipe.write(rules.table(table, "flags owner;"))
+        deadline = time.monotonic() + TIMEOUT
+        while table not in self._tables():
+            if holder.poll() is not None or time.monotonic() > deadline:
+                holder.kill()
+                raise FirewallError("`nft --interactive` created no table: install an nft that has this mode")
+            time.sleep(0.02)
+        holder.returncode = 0  # or Popen would warn that it still runs

@@ -100,14 +100,18 @@ def recover_record(pid_file: str, addresses: Sequence[str] = ()) -> PidRecord | 
     return None
 
 
+def running_pid_files() -> set[str]:
+    """Return the pid files that the running programs which we started have in their environment."""
+    return set(filter(None, map(_marked_pid_file, process_table.pids())))
+
+
 def running_node_names(folder: str) -> list[str]:
     """Return the names of the nodes that have a subfolder in ``folder`` and still run a program that we started.
 
     Each node's pid file is in a subfolder named after the node. The pid file's path is read from the program's
     environment, so a node is found even if its subfolder was deleted.
     """
-    pid_files = filter(None, map(_marked_pid_file, process_table.pids()))
-    folders = {os.path.dirname(pid_file) for pid_file in pid_files}
+    folders = {os.path.dirname(pid_file) for pid_file in running_pid_files()}
     return sorted(os.path.basename(path) for path in folders if os.path.dirname(path) == os.path.realpath(folder))
 
 

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import socket
 from collections.abc import Sequence
@@ -60,6 +61,13 @@ def find(target: Target, *, everywhere: bool = True) -> tuple[int | None, str]:
     if not everywhere:
         return identity.find(pid_file=target.pid_file, kind=target.kind)
     return identity.find(**{key: getattr(target, key) for key in identity.SELECTORS})
+
+
+def other_servers(target: Target) -> list[str]:
+    """Return the addresses on which a manager that was not found may listen instead. One of ours has just ended."""
+    if target.kind != "manager" or not target.api_addresses or os.path.exists(target.pid_file or ""):
+        return []
+    return warren_nodes.servers(target.api_addresses)
 
 
 def find_all(expected: Sequence[Target], cluster: Sequence[str] | None) -> list[tuple[Target, int | None, str]]:

@@ -85,6 +85,22 @@ def find(kind: str, api_addresses: Sequence[str], name: str = "") -> tuple[int |
     return None, next(iter([*_other_listener(kind, cluster_addresses, listeners), *rejections]), NOT_RUNNING)
 
 
+def servers(api_addresses: Sequence[str]) -> list[str]:
+    """Return where a manager that find() has not accepted may listen: on its own address, or on the cluster's port."""
+    managers = (process for process in _candidates("manager", ()) if not process_table.has_own_network(process.pid))
+    found = [_printable(process.address) for process in managers if _runs_warren(process)]
+    ports = {addresses.parse(address).port for address in api_addresses}
+    return sorted({*found, *(address for port in ports for address in process_table.listen_addresses(port))})
+
+
+def address_remedy(server_addresses: Sequence[str]) -> str:
+    """Return how to reach a manager that listens on one of the addresses from servers()."""
+    remedy = f"If that is the manager, set warren_load_api_address={server_addresses[0]} for its host"
+    if addresses.parse(server_addresses[0]).is_loopback:
+        return f"{remedy}, and list that host in the group generators: no other machine reaches a loopback address."
+    return f"{remedy}."
+
+
 def workers_of(api_addresses: Sequence[str]) -> list[int]:
     """Return all workers that certainly connect to one of the addresses. The same port is not enough.
 

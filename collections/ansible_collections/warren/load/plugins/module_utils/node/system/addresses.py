@@ -38,13 +38,18 @@ class Address:
         return bool(self.host) and _ip(self.host) is None
 
     @property
+    def ips(self) -> frozenset[str]:
+        """The IP addresses that the host stands for. A name may have none."""
+        return _resolve(self.host)
+
+    @property
     def is_local(self) -> bool:
         """Whether the address belongs to this host."""
-        return self.is_wildcard or any(map(_can_bind, _resolve(self.host)))
+        return self.is_wildcard or any(map(_can_bind, self.ips))
 
     def same_as(self, other: Address) -> bool:
         """Return whether both addresses have the same port and resolve to a common IP address."""
-        return self.port == other.port and (self.host == other.host or bool(_resolve(self.host) & _resolve(other.host)))
+        return self.port == other.port and (self.host == other.host or bool(self.ips & other.ips))
 
 
 def parse(text: str) -> Address:

@@ -23,11 +23,11 @@ def output_or_none(argv: list[str], timeout: float = DEFAULT_TIMEOUT) -> str | N
     return stdout if error is None else None
 
 
-def run(argv: Sequence[str], timeout: float) -> tuple[str, str | None]:
+def run(argv: Sequence[str], timeout: float, stdin: str = "") -> tuple[str, str | None]:
     """Run a command. Return ``(stdout, None)`` on success, or ``("", error message)`` on failure."""
     try:
         # Use a fixed locale and time zone, because process start times from ps are compared as text.
-        process = execute(argv, timeout, env={"LC_ALL": "C", "TZ": "UTC0"})
+        process = execute(argv, timeout, stdin=stdin, env={"LC_ALL": "C", "TZ": "UTC0"})
     except FileNotFoundError:
         return "", f"there is no program {argv[0]}"
     except (OSError, subprocess.TimeoutExpired) as error:

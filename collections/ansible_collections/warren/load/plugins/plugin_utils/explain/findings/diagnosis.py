@@ -14,6 +14,7 @@ import typing as t
 
 from ....module_utils.api.known_defects import FORGOTTEN_CONTAINERS, PLACEMENT, RECORDS
 from ....module_utils.node.inspection.diagnostics import LogSymptom, ProcessState
+from ....module_utils.node.processes.warren_nodes import NOT_RUNNING, address_remedy
 from ....module_utils.node.system import journald
 from ....module_utils.text.host_trouble import Trouble, by_reason
 from ....module_utils.text.units import pluralize, truncate_list
@@ -56,6 +57,7 @@ class ClusterSnapshot:
     uninspected: t.Sequence[str] = ()  # the hosts that are listed beside an endpoint, or else its remote manager
     ours: bool = True  # whether these playbooks start and stop the cluster
     embedded: bool = False  # whether it is the sandbox
+    unguarded: t.Mapping[str, str] = dataclasses.field(default_factory=dict)  # see firewalls.unguarded()
 
     def expected_processes(self, kind: str = "") -> t.Iterator[tuple[str, ProcessState]]:
         """Yield (host, process) for every expected process, or only for those of the given kind."""
@@ -84,16 +86,21 @@ Check = t.Callable[[ClusterSnapshot], t.Iterator[DiagnosticFinding]]
 def _remedy(snapshot: ClusterSnapshot, advice: str, *, manager: bool = False, anew: bool = False) -> str:
     """Return ``advice``, completed with how to start workers, a ``manager``, or the whole cluster ``anew``."""
     if not snapshot.ours:
-        empty = " on empty data directories" if anew else ""
+        loss = " on empty data directories, which loses all its services and secrets" if anew else ""
         return (
-            f"{advice}{empty}. Do that yourself: these playbooks start nodes only with warren_load_binary "
+            f"{advice}{loss}. Do that yourself: these playbooks start nodes only with warren_load_binary "
             "and without an endpoint."
         )
     if anew:
-        return advise(f"{advice} with cluster-up, after you have deleted its data", "cluster-down", wipe="true")
+        return advise(
+            f"{advice} with cluster-up, after you have deleted it with all its services", "cluster-down", wipe="true"
+        )
     if manager and not snapshot.embedded:  # only the sandbox's managers always start on empty folders
         return advise(
-            f"{advice} with cluster-up, which must delete a stopped manager's data", "cluster-up", wipe="true"
+            f"{advice} with cluster-up. That deletes a stopped manager's data, and so all services unless another "
+            "manager runs",
+            "cluster-up",
+            wipe="true",
         )
     return advise(f"{advice} with cluster-up", "cluster-up")
 
@@ -172,12 +179,20 @@ def check_managers_running(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticFi
     for host, row in snapshot.expected_processes("manager"):
         if row["pid"]:
             continue
+        if not snapshot.embedded and (servers := row.get("servers")):
+            yield DiagnosticFinding(
+                "managers",
+                f"No manager was found at the address that the inventory has for {host}.",
+                f"A server listens on {truncate_list(servers)}." if row["why"] == NOT_RUNNING else _exit_evidence(row),
+                address_remedy(servers),
+            )
+            continue
         signs = row.get("signs", {})
         advice = "Start it"
         if "bootstrap" in signs:
             advice = "It refused to start on a used data directory, so start the cluster again"
         elif "in_use" in signs:
-            advice = "Another program uses one of the manager's ports: stop that program, then start the manager"
+            advice = "Another program had one of the manager's ports. Once that is free, start the manager"
         elif "disk" in signs:
             advice = "Free disk space on the host, and start the manager again"
         elif "panic" in signs:
@@ -187,6 +202,13 @@ def check_managers_running(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticFi
     for remedy, by_host in stopped_by_remedy.items():
         plural = "{count} managers are not running: {who}."
         yield from _grouped_finding("managers", by_host, "The manager on {who} is not running.", plural, remedy)
+
+
+def check_firewalls(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticFinding]:
+    """Check that the managers which the playbooks started on a user's hosts still have their firewall."""
+    if snapshot.unguarded:
+        evidence = "nft lists no table of the manager."
+        yield DiagnosticFinding("firewall", snapshot.unguarded["what"], evidence, snapshot.unguarded["remedy"])
 
 
 def check_workers_running(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticFinding]:
@@ -206,9 +228,7 @@ def check_workers_running(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticFin
         if "containerd" in signs:
             remedy = _remedy(snapshot, "The worker needs containerd and runc: install them on its host, then start it")
         elif "certificate" in signs:
-            remedy = _remedy(
-                snapshot, "The worker has another cluster's certificates, so start the cluster again", anew=True
-            )
+            remedy = _remedy(snapshot, "The worker may have another cluster's certificates: join it anew")
         elif "not_leader" in signs:
             remedy = _remedy(snapshot, "The worker's manager is not the leader: connect the worker to the leader")
         stopped_by_remedy.setdefault(remedy, {})[name] = _exit_evidence(row)
@@ -231,11 +251,7 @@ def check_workers_running(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticFin
             "workers",
             f"{_names(missing)} {_is_are(missing)} not registered.",
             f"The cluster knows {len(status_by_node)} nodes.",
-            _remedy(
-                snapshot,
-                "See the worker's log in the archive. To register all workers, start the cluster again",
-                anew=True,
-            ),
+            "See the worker's log in the archive, and check which manager it calls.",
         )
     if not status_by_node:
         yield DiagnosticFinding(
@@ -250,10 +266,15 @@ def check_workers_running(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticFin
 def check_leader(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticFinding]:
     """Check that the cluster has a stable leader. Covers "hangs during service creation" in Warren's guide."""
     if snapshot.cluster.get("msg"):
-        remedy = "Check the state of the managers above."
+        remedy, evidence = "Check the state of the managers above.", str(snapshot.cluster["msg"])
+        causes = snapshot.cluster.get("_causes", "")
+        if causes:
+            evidence = f"{snapshot.cluster['_symptom']['text']}."
         if snapshot.uninspected:
-            remedy = "Check that a manager runs at warren_load_endpoint, and that the generator can reach it."
-        yield DiagnosticFinding("leader", "The cluster does not answer.", str(snapshot.cluster["msg"]), remedy)
+            remedy = f"Check that a manager runs at warren_load_endpoint. {causes}".strip()
+        elif causes and any(row["pid"] for _host, row in snapshot.expected_processes("manager")):
+            remedy = f"A manager runs, so look at the way to it. {causes}"
+        yield DiagnosticFinding("leader", "The cluster does not answer.", evidence, remedy)
         return
     managers = snapshot.cluster.get("managers", [])
     voters = snapshot.cluster.get("voters", [])
@@ -276,7 +297,7 @@ def check_leader(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticFinding]:
             "leader",
             f"{_names(unreachable)} {_is_are(unreachable)} not reachable on the API port.",
             f"{len(answering)} of {len(managers)} managers answer; dead managers still count as Raft voters.",
-            _remedy(snapshot, "Rejoin them", manager=True),
+            "If they run, a firewall may be in the way. Otherwise, see above how to start them.",
         )
     yield from _grouped_finding(
         "leader",
@@ -319,7 +340,7 @@ def check_cpu_and_disk(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticFindin
         },
         "The disk of {who} is nearly full.",
         "The disks of {count} hosts are nearly full: {who}.",
-        _remedy(snapshot, "Raft stops when the disk is full: free some space, or start the cluster again", anew=True),
+        "Free some space, because Raft stops when the disk is full.",
     )
     yield from _grouped_finding(
         "disk",
@@ -538,7 +559,7 @@ def check_container_records(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticF
         "{who} runs fewer containers than Warren reports.",
         "{count} hosts run fewer containers than Warren reports: {who}.",
         "The containers may have only just exited, so run this playbook again. If the difference remains, check the "
-        "worker's log and restart the worker.",
+        "worker's log.",
     )
 
 
@@ -559,7 +580,7 @@ def check_endpoints(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticFinding]:
             f"{{count}} {kind}s serve no profiles or metrics on port {port}: {{who}}.",
             "Another program may be using the port. Workers need --enable-pprof; cluster-up sets that flag.",
         )
-    manager_hosts = {host for host, _row in snapshot.expected_processes("manager")}
+    manager_hosts = {host for host, row in snapshot.expected_processes("manager") if row["pid"]}
     yield from _grouped_finding(
         "ports",
         {
@@ -569,9 +590,8 @@ def check_endpoints(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticFinding]:
         },
         "Port 9090 of {who} belongs to another program.",
         "Port 9090 of {count} hosts belongs to another program: {who}.",
-        _remedy(
-            snapshot, "Stop that program (Prometheus also uses this port), then start the cluster again", anew=True
-        ),
+        "Give that program another port (Prometheus also uses this one). Warren takes the port only when it starts, "
+        "so this manager goes on without metrics and profiles.",
     )
     if snapshot.real_workers:
         lacking = [host for host in snapshot.workers if snapshot.hosts.get(host, {}).get("containerd") is False]
@@ -584,10 +604,12 @@ def check_endpoints(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticFinding]:
             )
 
 
+FIREWALLS = "Managers keep strangers out"  # shown only if it fails, because most clusters have no firewall of ours
 # Maps each check's title to its function and to the kinds of data that the function needs.
 CHECKS: dict[str, tuple[Check, tuple[str, ...]]] = {
     "Hosts can be reached": (check_hosts_reachable, ("hosts",)),
     "Managers run": (check_managers_running, ("hosts",)),
+    FIREWALLS: (check_firewalls, ()),
     "Workers run and are registered": (check_workers_running, ("hosts", "cluster")),
     "There is a leader": (check_leader, ()),
     "Managers keep up, and disks have room": (check_cpu_and_disk, ("hosts", "processes")),
@@ -600,7 +622,8 @@ CHECKS: dict[str, tuple[Check, tuple[str, ...]]] = {
 
 def diagnose(snapshot: ClusterSnapshot) -> dict[str, list[DiagnosticFinding]]:
     """Run all checks, and return their findings by the check's title."""
-    return {name: list(check(snapshot)) for name, (check, _needs) in CHECKS.items()}
+    by_check = {name: list(check(snapshot)) for name, (check, _needs) in CHECKS.items()}
+    return {name: findings for name, findings in by_check.items() if findings or name != FIREWALLS}
 
 
 def missing_data(snapshot: ClusterSnapshot) -> dict[str, str]:
@@ -614,7 +637,7 @@ def missing_data(snapshot: ClusterSnapshot) -> dict[str, str]:
     stopped = [row["name"] for _host, row in snapshot.expected_processes() if not row["pid"]]
     reasons = {
         "hosts": " and ".join(f"{folded(hosts, MAX_NAMES)} {predicate}" for predicate, hosts in by_predicate.items()),
-        "processes": f"{_names(stopped)} {'does' if len(stopped) == 1 else 'do'} not run" if stopped else "",
+        "processes": f"{_names(stopped)} {'was' if len(stopped) == 1 else 'were'} not found" if stopped else "",
         "cluster": "the cluster does not answer" if snapshot.cluster.get("msg") else "",
     }
     return {kind: reason for kind, reason in reasons.items() if reason}

@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils.node.inspection.diagnostics import HostState
+from ....module_utils.node.symptoms import Symptom
 
 
 class HostEvidence(HostState, total=False):
@@ -31,9 +32,11 @@ class ManagerStatus(t.TypedDict):
 
 
 class ClusterStatus(t.TypedDict, total=False):
-    """The state of the cluster. If the cluster did not respond, ``msg`` is the only key."""
+    """The state of the cluster. If the cluster did not respond, it has only the keys of a failure."""
 
     msg: str
+    _symptom: Symptom
+    _causes: str  # what may keep the generator from a manager that runs
     leader: str | None
     managers: list[ManagerStatus]
     voters: list[object]

@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The stages that keep strangers from the managers on a user's hosts, since Warren's API has no authentication.
 
-Before a manager starts, its host records knocks, the cluster's hosts knock, and the ports are restricted to those.
-Any later playbook first admits its own controller and generators in the same way. Workers listen only on loopback.
+A manager's ports are restricted before it starts. Any later playbook first admits its own controller and hosts.
+Workers listen only on loopback.
 """
 
 from __future__ import annotations
@@ -12,13 +12,15 @@ from __future__ import annotations
 import typing as t
 from pathlib import Path
 
-from ....module_utils.node.network import knocks
-from ....module_utils.node.state import state_folder
-from ....module_utils.text.units import all_of, truncate_list
+from ....module_utils.node.network.firewall import Firewall
+from ....module_utils.node.system import commands
+from ....module_utils.text.units import truncate_list
+from ...ansible_glue import connections
 from ...deploy import program_sources
 from ...display.host_names import folded
 from ...settings.cluster import access
-from ...settings.cluster.inventory import HOLLOW_GROUP
+from ...settings.cluster.inventory import HOLLOW_GROUP, Login
+from ...settings.follow_up import advise
 from ..stage_host import StageError, require_success
 
 if t.TYPE_CHECKING:
@@ -28,28 +30,35 @@ if t.TYPE_CHECKING:
 
 INGRESS_PORTS = ("0.0.0.0:8000", "0.0.0.0:8443")  # Warren opens the second once it has a certificate
 CLEAN_UPS = ("cleanup", "cluster-down")
+INSPECTIONS = ("cluster-status", "diagnose")
+MAX_SHOWN = 8  # addresses in a message
+
+
+def _login(run: Run, name: str) -> Login:
+    return t.cast(Login, run.variables.of_host(name, "cluster_login") or {})
+
+
+def _found(run: Run) -> list[str]:
+    """Return the managers' hosts on which a firewall of ours was found."""
+    exposed, logins = run.settings["_exposed"], run.settings["logins"]
+    local = [name for name in exposed if name not in logins]
+    remote = [name for name in exposed if _login(run, name).get("_has_firewall")]
+    return [*remote, *(local if local and Firewall.all() else ())]
 
 
 def existing(run: Run) -> list[str]:
-    """Return the managers' hosts whose login found a firewall of ours."""
-    logins = {name: run.variables.of_host(name, "cluster_login") or {} for name in run.settings["_exposed"]}
-    return [name for name, login in logins.items() if login.get("_has_firewall")]
+    """Return the managers' hosts that have a firewall, or on which a missing one must be reported."""
+    if run.variables.get("settings_playbook") in INSPECTIONS:
+        return [name for name in run.settings["_exposed"] if "_trouble" not in _login(run, name)]
+    return _found(run)
 
 
-def generators_to_admit(run: Run) -> list[str]:
-    return _remote(run, run.settings["generators"]) if existing(run) else []
-
-
-def admit_controller(run: Run, host: StageHost) -> Result:
-    """Admit the controller and the generators to the firewall that an earlier playbook left on this host."""
-    # A clean-up stops nodes without their API, and behind a load balancer only one manager sees a knock.
-    is_optional = run.variables.get("settings_playbook") in CLEAN_UPS or run.settings["endpoint"]
-    try:
-        _admit(run, host, {})
-    except StageError:
-        if not is_optional:
-            raise
-    return {}
+def admit(run: Run, host: StageHost) -> Result:
+    """Admit this playbook's clients to the firewalls that earlier playbooks left on this host."""
+    reply = _call(run, host, "admitted", [row["api_address"] for row in run.settings["managers"]])
+    if run.variables.get("settings_playbook") not in CLEAN_UPS:  # they stop nodes without their API
+        _require(run, reply)
+    return {"changed": reply.get("changed", False)}
 
 
 def _is_needed(run: Run) -> bool:
@@ -61,151 +70,116 @@ def _is_needed(run: Run) -> bool:
 
 def check(run: Run, host: StageHost) -> None:
     """Record what prevents the firewall of this host's manager."""
-    if _is_needed(run) and run.host not in existing(run):
-        reply = host.call("_firewall", _recording(run), check_mode=True)
+    if _is_needed(run) and run.host not in _found(run):
+        arguments = {"state": "present", "pid_file": _pid_file(run), "networks": run.settings["access_from"]}
+        reply = host.call("_firewall", arguments, check_mode=True)
         if reply.get("failed") and not reply.get("unreachable"):  # the start reports an unreachable host
-            run.state.firewalls[run.host] = reply
+            run.state.firewall_obstacles[run.host] = reply["msg"]
 
 
 def refusal(run: Run) -> str:
     """Return why a manager's ports cannot be restricted, or ""."""
-    failures = ((name, reply) for name, reply in run.state.firewalls.items() if reply.get("failed"))
-    obstacles = {name: reply["msg"] for name, reply in failures if not reply.get("unreachable")}
-    if not obstacles:
-        return ""
-    first = next(iter(obstacles.values()))
-    hosts = folded([name for name, obstacle in obstacles.items() if obstacle == first])
+    obstacles = dict(run.state.firewall_obstacles)
+    first = next(iter(obstacles.values()), "")
+    return first and _refusal([name for name, obstacle in obstacles.items() if obstacle == first], first)
+
+
+def _refusal(hosts: list[str], obstacle: str) -> str:
     return (
-        f"Warren's API has no authentication, and its ports cannot be restricted on {hosts}, because {first}: install "
-        f"nftables there and set ansible_become to true, or set warren_load_access_from={access.ALL} if no stranger "
-        "can reach that network."
+        f"Warren's API has no authentication, and its ports cannot be restricted on {folded(hosts)}, because "
+        f"{obstacle}, or set warren_load_access_from={access.ALL} if no stranger can reach that network."
     )
 
 
-def candidates(run: Run) -> list[str]:
-    """Return the hosts whose manager may need a firewall before it starts."""
-    return [] if run.check_mode or run.state.is_embedded or run.settings["endpoint"] else run.settings["_exposed"]
-
-
-def record_knocks(run: Run, host: StageHost) -> None:
-    """Create this host's table. A failure is left to restrict(), which keeps the managers from starting."""
-    if _is_needed(run):
-        run.state.firewalls[run.host] = host.call("_firewall", _recording(run))
-
-
-def _recording(run: Run) -> dict[str, object]:
-    ports, networks = _addresses(run, run.host), run.settings["access_from"]
-    return {"state": "recording", "pid_file": _pid_file(run), "ports": ports, "networks": networks}
-
-
-def hosts_to_admit(run: Run) -> list[str]:
-    """Return the hosts that must knock. A running worker is known to all tables but new ones."""
-    tables = {reply.get("table") for reply in run.state.firewalls.values()}
-    settings, group = run.settings, run.variables.group
-    if "new" in tables:
-        return _remote(
-            run, [*settings["manager_hosts"], *group("workers"), *group(HOLLOW_GROUP), *settings["generators"]]
-        )
-    new_workers = [name for name in group("workers") if name not in run.state.running_workers]
-    return _remote(run, [*new_workers, *group(HOLLOW_GROUP)]) if "kept" in tables else []
-
-
-def knock(run: Run, host: StageHost) -> None:
-    """Knock at all managers. If this host is unreachable, its own start reports that."""
-    is_manager = run.host in run.settings["manager_hosts"]
-    ports = [port for name in run.settings["_exposed"] for port in _addresses(run, name)[: 2 if is_manager else 1]]
-    reply = host.call("_firewall", {"state": "knocked", "ports": ports, "mark": _mark(run, "hosts")})
-    run.state.knocks[run.host] = reply.get("sources", {})
+def _require(run: Run, reply: Result) -> None:
+    if reply.get("failed") and not reply.get("unreachable"):
+        raise StageError(reply["msg"] if reply.get("_is_address") else _refusal([run.host], reply["msg"]))
+    require_success(reply)
 
 
 def restrict(run: Run, host: StageHost) -> Result:
-    """Admit the hosts that have knocked, and restrict the ports of this host's manager to them."""
+    """Close the addresses on which this host's manager listens, or can listen, to all but the cluster's clients."""
     if not _is_needed(run):
         return {}
-    if message := refusal(run):
-        raise StageError(message)
-    reply = require_success(run.state.firewalls[run.host])
-    if reply["table"] == "new":
-        result = _admit(run, host, {"pid_file": _pid_file(run), "ports": _ports(run)})
-        callers = ["the cluster's hosts", "this machine", *run.settings["access_from"]]
-        host.say(f"Warren's ports on {run.host} answer only {all_of(callers)}.")
-        return result
-    return _admit(run, host, {}) if reply["table"] == "kept" and hosts_to_admit(run) else {}
-
-
-def _admit(run: Run, host: StageHost, arguments: Result) -> Result:
-    """Knock from the controller, and admit all that knocked. Raises StageError if a host stays locked out."""
-    ports, mark = _addresses(run, run.host), _mark(run, "controller")
-    arrived = [
-        knocks.Knock(host=name, mark=_mark(run, "hosts"), sources=sources[port], is_controller=False)
-        for name, sources in run.state.knocks.items()
-        for port in ports
-        if sources.get(port)
-    ]
-    arrived += [
-        knocks.Knock(host="this machine", mark=mark, sources=sources, is_controller=True)
-        for sources in knocks.send(ports[:1], mark).values()
-        if sources
-    ]
-    reply = require_success(
-        host.call(
-            "_firewall", {"state": "admitted", "knocks": arrived, "networks": run.settings["access_from"], **arguments}
-        )
-    )
-    callers = [*run.settings["generators"], *run.variables.group("workers")]
-    optional = ["this machine"] if len(_remote(run, callers)) == len(set(callers)) else []
-    locked_out = [name for name in reply["unknown"] if name not in optional]
-    if locked_out and reply["strangers"]:
-        raise StageError(
-            f"{run.host} admits only the cluster's hosts, and cannot tell the connections of {folded(locked_out)} "
-            f"from a stranger's: give the address of the proxy between them in warren_load_access_from. It has "
-            f"refused {truncate_list(reply['strangers'], 3)}."
-        )
+    settings = run.settings
+    digests, downloads = run.variables.get("warren_load_binary_sha256"), Path(settings["programs_dir"])
+    has_ingress = program_sources.dialect_of(settings["binary"], digests, downloads) != "tasks"
+    ports = [str(settings["me"][name]) for name in ("api_address", "raft_address", "http_address")]
+    reply = _call(run, host, "present", [*ports, *(INGRESS_PORTS if has_ingress else ())])
+    _require(run, reply)
     return {"changed": reply["changed"]}
 
 
+def _call(run: Run, host: StageHost, state: str, ports: list[str]) -> Result:
+    """Admit the clients, record the module's reply, and print what is admitted if that has changed."""
+    clients, networks = _clients(run), run.settings["access_from"]
+    arguments = {"state": state, "pid_file": _pid_file(run), "ports": ports, "hosts": clients, "networks": networks}
+    reply, earlier = host.call("_firewall", arguments), run.state.firewalls.get(run.host, {})
+    admitted = reply.get("admitted", [])
+    # What the user gave, and this machine, come first: the list may be cut.
+    ranks = {address: rank for rank, address in enumerate(clients)}
+    reply["admitted"] = sorted(admitted, key=lambda address: ranks.get(address, -1))
+    run.state.firewalls[run.host] = reply
+    if admitted and reply["changed"] and reply["admitted"] != earlier.get("admitted"):
+        host.say(_admission(run.host, reply["admitted"]))
+    return reply
+
+
+def _clients(run: Run) -> list[str]:
+    """Return the address of the controller's login on this host, and those of the controller and the listed hosts."""
+    listing = commands.output(["/bin/sh", "-c", access.LIST_ADDRESSES])
+    found = [*_login(run, run.host).get("_client", ()), *access.addresses_in(listing)]
+    for group in ("generators", "managers", HOLLOW_GROUP, "workers"):
+        for name in run.variables.group(group):
+            found += _login(run, name).get("_addresses") or _listed_address(run, name)
+    return list(dict.fromkeys(found))
+
+
+def _listed_address(run: Run, name: str) -> list[str]:
+    """Return the address that the inventory gives for a host that did not report its own."""
+    variables = run.variables.raw("hostvars")[name]
+    return access.usable([variables.get("warren_load_node_address") or connections.of(variables).address or name])
+
+
+def _admission(name: str, admitted: list[str]) -> str:
+    return f"Warren's ports on {name} answer only {truncate_list(admitted, MAX_SHOWN)}."
+
+
+def admissions(run: Run) -> list[str]:
+    """Return a sentence for each manager with a firewall, that says what it admits."""
+    replies = sorted(run.state.firewalls.items())
+    return [_admission(name, reply["admitted"]) for name, reply in replies if reply["admitted"]]
+
+
+def unguarded(run: Run) -> dict[str, str]:
+    """Return ``what`` and ``remedy`` if a running manager of ours has lost its firewall, or else {}."""
+    labels = {name: reply["unguarded"] for name, reply in run.state.firewalls.items() if "unguarded" in reply}
+    if not labels:
+        return {}
+    program = {} if run.settings["ours"] else {"warren_load_binary": next(iter(labels.values()))["binary"]}
+    return {
+        "what": f"The firewall of {folded(sorted(labels))} is gone, so Warren's API is open to whoever reaches it.",
+        "remedy": advise("cluster-up restores it, and leaves the nodes running", "cluster-up", **program),
+    }
+
+
 def to_remove(run: Run) -> list[str]:
-    """Return the hosts that may have the table of a manager which this playbook has stopped."""
-    created = [name for name, reply in run.state.firewalls.items() if reply.get("table") == "new"]
-    if run.settings["endpoint"] or run.variables.get("take_down_run"):
-        return created
-    is_root = state_folder.is_root()
-    local = [name for name in run.settings["_exposed"] if name not in run.settings["logins"] and is_root]
-    return list(dict.fromkeys([*created, *existing(run), *local]))
+    """Return the hosts that may have the firewall of a manager which this playbook has stopped."""
+    hosts = {*_found(run), *(name for name, reply in run.state.firewalls.items() if reply["admitted"])}
+    if run.variables.get("take_down_run"):
+        hosts = {name for name in hosts if run.variables.of_host(name, "manager_stop")}
+    return [] if run.settings["endpoint"] else sorted(hosts)
 
 
 def remove(run: Run, host: StageHost) -> Result:
-    """Remove this host's table, unless its manager is still there."""
+    """Remove this host's firewall, unless its manager is still there."""
     reply = host.call("_firewall", {"state": "absent", "pid_file": _pid_file(run)})
-    if "table" in run.state.firewalls.get(run.host, {}) or run.host in existing(run):  # others may have no nft
-        require_success(reply)
-    return {"changed": reply.get("changed", False)}
-
-
-def _remote(run: Run, hosts: list[str]) -> list[str]:
-    """Return those of the hosts that the controller's own knock does not stand for."""
-    return [name for name in dict.fromkeys(hosts) if not run.variables.is_local(name)]
-
-
-def _mark(run: Run, senders: str) -> list[int]:
-    """Return a mark on which all tasks of a playbook agree. Ansible gives the state's folder a random name."""
-    return knocks.new_mark(f"{run.state.folder} {senders}")
+    if reply.get("failed"):
+        raise StageError(f"The firewall on {run.host} cannot be removed, because {reply['msg'].rstrip('.')}.", reply)
+    if reply["changed"]:
+        run.state.firewalls.pop(run.host, None)
+    return {"changed": reply["changed"]}
 
 
 def _pid_file(run: Run) -> str:
     return f"{run.settings['node_dir']}/pid.json"
-
-
-def _addresses(run: Run, name: str) -> list[str]:
-    """Return the addresses at which a manager is called: that of its API, then that of Raft."""
-    if endpoint := run.settings["endpoint"]:
-        return [endpoint]
-    rows = (row for row in run.settings["managers"] if row["name"] == name)
-    return [address for row in rows for address in (row["api_address"], row["raft_address"]) if address]
-
-
-def _ports(run: Run) -> list[str]:
-    settings = run.settings
-    digests, downloads = run.variables.get("warren_load_binary_sha256"), Path(settings["programs_dir"])
-    has_ingress = program_sources.dialect_of(settings["binary"], digests, downloads) != "tasks"
-    return [*_addresses(run, run.host), str(settings["me"]["http_address"]), *(INGRESS_PORTS if has_ingress else ())]

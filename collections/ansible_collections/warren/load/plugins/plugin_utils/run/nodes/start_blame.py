@@ -45,9 +45,6 @@ _SYSTEM = re.compile(
 )
 _ADDRESS = re.compile(r"not advertisable|no such host|failed to resolve")  # in the words of Raft, Go and Warren
 _HANDLER_ERROR = "rpc error: code = Unknown"  # how a Go client quotes the error that a handler returned
-_NETWORK = re.compile(
-    r"time(d )?out|deadline ?exceeded|no route|unreachable|connection (refused|reset)|no such host", re.IGNORECASE
-)
 _FOREIGN_EXITS = (126, 127, -1, -2, -4, -9, -15)  # it cannot be executed on this host, or something else ended it
 
 
@@ -215,9 +212,9 @@ def _facts_of_failure(run: Run, failure: FailedStart) -> Fact:
             Fact.ACROSS_HOSTS: not run.settings["_embedded"] and node not in run.settings["manager_hosts"][:1],
             Fact.KILLED: failure["code"] in _FOREIGN_EXITS,
             Fact.NODE_EXITED: is_warren and kind == symptoms.EXITED,
-            Fact.TIMED_OUT: kind == symptoms.TIMED_OUT or any(map(_NETWORK.search, log[-1:])),
+            Fact.TIMED_OUT: kind == symptoms.TIMED_OUT or any(map(symptoms.NETWORK_ERROR.search, log[-1:])),
             # An address may also be a name that no certificate has.
-            Fact.NO_CONNECTION: has_no_reply or _NETWORK.search(last_words) or "x509" in last_words,
+            Fact.NO_CONNECTION: has_no_reply or symptoms.NETWORK_ERROR.search(last_words) or "x509" in last_words,
             Fact.NO_WORKERS: kind == symptoms.NO_WORKERS,
             Fact.QUOTES_REPLY: kind == symptoms.WRONG_REPLY or quotes_reply,
             Fact.CONNECTED: observed["call"] == "CreateService",

@@ -1,12 +1,17 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decide whose ports the playbooks restrict, and which further networks may reach them."""
+"""Decide whose ports the playbooks restrict, and which addresses may reach them."""
 
 from __future__ import annotations
 
+import contextlib
 import ipaddress
+import re
 import typing as t
+from collections.abc import Iterable
+
+from ....module_utils.node.network.firewall import SYSTEM_PATH
 
 if t.TYPE_CHECKING:
     from ..values import Public
@@ -15,6 +20,22 @@ if t.TYPE_CHECKING:
 ALL = "all"
 EVERYWHERE = ["0.0.0.0/0", "::/0"]
 PRIVATE_PROVIDERS = ("lima", "netns", "aws", "hetzner", "google")  # no stranger reaches their hosts' ports
+LIST_ADDRESSES = f'(PATH="$PATH:{SYSTEM_PATH}"; ip -o address || ifconfig -a) 2>/dev/null'  # macOS has no ip
+
+
+def addresses_in(listing: str) -> list[str]:
+    """Return the addresses in the output of LIST_ADDRESSES."""
+    return usable(re.findall(r"\binet6? ([0-9a-f.:]+)", listing))
+
+
+def usable(texts: Iterable[object]) -> list[str]:
+    """Return the IP addresses among the texts that tell one machine from another."""
+    found = []
+    for text in texts:
+        with contextlib.suppress(ValueError):
+            ip = ipaddress.ip_address(str(text).partition("%")[0])
+            found += [] if ip.is_loopback or ip.is_link_local else [str(getattr(ip, "ipv4_mapped", None) or ip)]
+    return found
 
 
 def networks(public: Public) -> list[str]:

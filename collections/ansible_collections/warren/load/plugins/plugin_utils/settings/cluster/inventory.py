@@ -28,6 +28,10 @@ class Login(t.TypedDict, total=False):
     home: str
     refused: str  # why privilege escalation failed
     former_clusters: list[str]
+    _trouble: dict[str, object]  # why no module can run on the host
+    _has_firewall: bool
+    _addresses: list[str]
+    _client: list[str]  # on a manager, the address from which the controller logs in, if it does so directly
 
 
 @dataclass(frozen=True)

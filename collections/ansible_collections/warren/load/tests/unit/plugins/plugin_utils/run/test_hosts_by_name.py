@@ -31,9 +31,31 @@ def test_an_ssh_alias_gives_the_address_if_nothing_else_does(
     tmp_path, monkeypatch, target, resolves, generator, address
 ):
     monkeypatch.setattr(ssh_aliases, "_RESOLVE", f"raise SystemExit({int(not resolves)})")
+    ssh_aliases._resolves.cache_clear()
     (tmp_path / "config").write_text(f"Host boss\n  HostName {target}\n")
     settings = settings_of(tmp_path, {"boss": {"ansible_ssh_common_args": f"-F {tmp_path}/config"}}, generator)
     assert settings["managers"][0]["api_address"] == f"{address}:8080"
+
+
+@pytest.mark.skipif(not shutil.which("ssh"), reason="needs ssh")
+@pytest.mark.parametrize(
+    ("config", "variables", "is_direct"),
+    [
+        ("HostName 192.0.2.1", {}, True),
+        ("ProxyJump none", {}, True),
+        ("ProxyJump bastion", {}, False),
+        ("ProxyCommand nc %h %p", {}, False),
+        ("HostName 127.0.0.1", {}, False),
+        ("Match user ops\n ProxyJump bastion", {"ansible_user": "ops"}, False),
+        ("", {"ansible_ssh_extra_args": "-J bastion"}, False),
+        ("", {"ansible_ssh_executable": "false"}, False),
+        ("", {"ansible_connection": "local"}, False),
+    ],
+)
+def test_only_a_direct_login_shows_the_controllers_address(tmp_path, config, variables, is_direct):
+    (tmp_path / "config").write_text(f"Host boss\n {config}\n")
+    host = {"inventory_hostname": "boss", "ansible_ssh_common_args": f"-F {tmp_path}/config"}
+    assert ssh_aliases.is_direct(host | variables) == is_direct
 
 
 def test_our_own_vms_are_known_without_any_setting(tmp_path):
