@@ -324,15 +324,15 @@ def start(params: _Params, check_mode: bool, start_counts: start_crash.StartAtte
         if record is not None and params["on_change"] != "restart":
             raise supervision.SupervisionError(
                 f"{program.name} is already running (process {record.pid}), but its pid file {program.pid_file} is "
-                "gone: stop it first (playbook cluster-down)."
+                "gone: stop it first with playbook cluster-down, which loses the cluster's services."
             )
     if record is not None:
         if record.argv_sha256 == program.fingerprint() or params["on_change"] == "keep":
             return {**result, "pid": record.pid, "labels": record.labels}
         if params["on_change"] == "fail":
             raise supervision.SupervisionError(
-                f"{program.name} is already running with different settings: stop it first (playbook cluster-down), "
-                "or use the same settings."
+                f"{program.name} is already running with different settings: use the same settings, or stop it "
+                "with playbook cluster-down, which loses the cluster's services."
             )
     if check_mode:
         return {**result, "changed": True, "running": record is not None}

@@ -221,7 +221,7 @@ class VmManager:
             if time.monotonic() > deadline:
                 raise LimactlError(
                     f"`{other_commands[0]}` is still running, and Lima allows only one change at a time: "
-                    "stop that command."
+                    "wait for it to end."
                 )
             if other_commands[0] != reported_command:
                 reported_command = other_commands[0]

@@ -143,6 +143,7 @@ def check_cluster(kind: str, cluster: Settings, running: Sequence[RunningNode]) 
         )
     if any(node.get("labels", {}).get("run") != "yes" for node in running):
         raise ResultsError(
-            f"Cluster {cluster['name']} is up, and {kind}.yml needs a new one for each run. Remove it first:\n"
+            f"Cluster {cluster['name']} is up, and {kind}.yml needs a new one for each run. "
+            "First remove it, which deletes its services and data:\n"
             + follow_up("cluster-down").setting(wipe="true").text()
         )

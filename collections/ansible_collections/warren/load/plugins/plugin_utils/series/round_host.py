@@ -63,7 +63,7 @@ class RoundHost:
         if not self._cluster["sandbox"] and (nodes := self._check_result["nodes"]):
             raise ResultsError(
                 f"Warren is running on {self._name} (process {nodes[0]}), and ab.yml needs that host for itself: "
-                "stop it, or put another host first in the group generators."
+                "put another host first in the group generators, or stop that Warren, which may lose its services."
             )
 
     @functools.cached_property

@@ -75,9 +75,10 @@ def cluster_problems(playbook: str, public: Public, cluster: Settings, their_uid
             command = command.setting(warren_load_state_dir=os.path.dirname(their_folder))
         noun, owner = "sandbox" if cluster["_embedded"] else "cluster", state_folder.user_name(their_uid)
         if both_run:
-            text = f"This playbook leaves alone a second {noun}, which runs as {owner}; to stop it"
+            text = f"This playbook leaves alone a second {noun}, which runs as {owner}; to delete it with its data"
         else:
-            text = f"The {noun} runs as {owner}, so {'stop it first' if must_stop else _switch_advice(their_uid)}"
+            advice = "stop it first, which loses its services" if must_stop else _switch_advice(their_uid)
+            text = f"The {noun} runs as {owner}, so {advice}"
         yield SettingsProblem(f"{text}: {_command_as(their_uid, command)}", not both_run)
         return
     nearest_path, owner_uid = folders.nearest_owner(our_folder)

@@ -4,7 +4,7 @@
   ansible.builtin.debug:
     msg: >-
       {{ 'The sandbox %s is not running: playbook cluster-up starts it.' | format(cluster_settings.name) if cluster_settings.lost_nodes | length == 0 else
-         'The sandbox %s runs, but the pid files of %s are gone: playbook cluster-down stops it.'
+         'The sandbox %s runs, but the pid files of %s are gone: playbook cluster-down deletes it with its services.'
          | format(cluster_settings.name, cluster_settings.lost_nodes | join(', ')) }}
   vars:
     cluster_settings: "{{ lookup('warren.load.cluster') }}"

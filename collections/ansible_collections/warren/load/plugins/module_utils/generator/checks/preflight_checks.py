@@ -298,8 +298,8 @@ def _host_resource_errors(view: ClusterView, required: Requirements) -> Iterator
             if limit is not None and limit < files_needed:
                 yield (
                     f"{process['name']} is limited to {limit} open files, but {pluralize(real_workers, 'worker')} need "
-                    f"about {files_needed}: restart it with a higher limit (ulimit -n, or LimitNOFILE of its "
-                    "systemd unit)."
+                    f"about {files_needed}: raise the limit on its host, with prlimit --pid {process['pid']} "
+                    f"--nofile={files_needed}."
                 )
 
 

@@ -29,7 +29,7 @@ WATCH_SECONDS = METRICS_TICK + 1  # each periodic job of the manager reads a sto
 DEADLINE = 120.0
 NOT_OUR_CLUSTER = (
     "a node without resources can crash a manager, so it is sent only to a cluster that this run started and removes: "
-    "leave out warren_load_endpoint and warren_load_keep, and stop a running cluster with the playbook cluster-down"
+    "leave out warren_load_endpoint and warren_load_keep, and give warren_load_cluster a name that is not running"
 )
 
 

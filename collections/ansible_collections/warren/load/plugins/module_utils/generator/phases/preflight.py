@@ -108,7 +108,8 @@ async def _check_and_claim(cluster: Cluster, view: ClusterView, options: Options
     ):
         raise ValueError(
             f"{failure_text(services)}. The hollow workers now take no containers: run again when that service has "
-            "all its replicas, after cluster-down.yml if cluster-up.yml started them"
+            "all its replicas. If cluster-up.yml started them, cluster-down.yml stops them, with any other node that "
+            "it started"
         )
     if reasons := refusals(view, options):
         raise _Refusal("\n".join(reasons), next(cluster_symptoms(view, options), None))

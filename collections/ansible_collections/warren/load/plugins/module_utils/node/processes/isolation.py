@@ -106,7 +106,7 @@ def socket_conflict(argv: Sequence[str]) -> str:
         return ""
     return (
         f"it would delete {SOCKET} of another Warren{f' (process {pid})' if pid else ''}, because this host allows no "
-        "mount namespace; stop that Warren, or use a Linux VM or a privileged container"
+        "mount namespace; use another host, a Linux VM or a privileged container"
     )
 
 
@@ -145,7 +145,7 @@ def resolv_conf_conflict(managers: Sequence[str]) -> str:
         if uses_file and not warren_nodes.connects_to(pid, managers):
             return (
                 f"it would write {RESOLV_CONF}, which another Warren (process {pid}) would then give to its "
-                "containers; stop that Warren, or take another host into the group workers"
+                "containers; take another host into the group workers"
             )
     return ""
 

@@ -125,8 +125,7 @@ def start(program: SupervisedProgram, watch: Callable[[int], None] = lambda _pid
         if ports.is_in_use(port):
             remedy = program.port_remedies.get(port, "choose other ports")
             raise SupervisionError(
-                f"{program.name} cannot start: {ports.describe_listener(port)} listens on {port} already; "
-                f"stop it, or {remedy}."
+                f"{program.name} cannot start: {ports.describe_listener(port)} listens on {port} already; {remedy}."
             )
     isolation_prefix = _isolation_prefix(program)
     prefix = [*_network_prefix(program), *isolation_prefix, *isolation.bypass_proxy(program.peers)]
@@ -134,8 +133,8 @@ def start(program: SupervisedProgram, watch: Callable[[int], None] = lambda _pid
     remove(program.wipe)
     for path in existing_paths(program.unused):
         raise SupervisionError(
-            f"{program.name} cannot start on the data that an earlier start left in {path}: remove the data with -e "
-            "wipe=true, or use another folder."
+            f"{program.name} cannot start on the data that an earlier start left in {path}: use another folder, or "
+            "delete the data with -e wipe=true, which loses the services that it holds."
         )
     new_working_dir = [program.chdir] if program.chdir and not os.path.isdir(program.chdir) else []
     _make_directories(
@@ -183,7 +182,8 @@ def _network_prefix(program: SupervisedProgram) -> list[str]:
     holder = isolation.network_holder(os.path.dirname(program.pid_file))
     if holder is None:
         raise SupervisionError(
-            f"{program.name} cannot start: it has no network namespace; stop the sandbox (playbook cluster-down)."
+            f"{program.name} cannot start: it has no network namespace; delete the sandbox with its services "
+            "(playbook cluster-down)."
         )
     return isolation.own_network(holder)
 

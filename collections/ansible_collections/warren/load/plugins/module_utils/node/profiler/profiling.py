@@ -127,7 +127,7 @@ def port_conflict_message(target: Target, pid: int) -> str:
     sentence = f"{target.name} has no profile: {url.netloc} on {platform.node()}, "
     sentence += f"{f'process {owner}' if owner else 'another process'} listens there"
     if target.kind == "worker":
-        return f"{sentence}, not the worker's process {pid}: stop the other process, and restart the worker."
+        return f"{sentence}, not the worker's process {pid}: free that port before the worker's next start."
     return (
         f"{sentence}; if managers share a host, only the first manager gets the port: give each manager a host of its "
         "own."

@@ -98,7 +98,7 @@ def _shared_id_refusal(run: Run) -> str:
         if len(hosts) > 1:
             return (
                 f"{len(hosts)} processes, on {truncate_list(sorted(set(hosts)), 3)}, have the node id {node}, so each "
-                "would start all of its containers: restart them, each with a --node-id of its own."
+                "would start all of its containers: give each a --node-id of its own."
             )
     return ""
 

@@ -183,8 +183,8 @@ def _cluster_refusal(run: Run, resume_id: str = "") -> str:
     problem = f"The running cluster is not the one that was asked for: {truncate_list(list(clauses), 3, '; ')}."
     if not all(difference["ours"] for difference in differences):
         return (
-            f"{problem} These playbooks did not start it, so restart it with that build yourself, or leave out "
-            "warren_load_binary to test it as it is."
+            f"{problem} These playbooks did not start it, so leave out warren_load_binary to test it as it is, or "
+            "start that build yourself. Warren v1.6.0 loses its services in a restart."
         )
     problem += _advice_to_keep(run, differences)
     if resume_id:

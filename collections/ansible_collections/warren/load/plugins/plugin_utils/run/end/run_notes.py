@@ -69,8 +69,8 @@ def restore_notes(killed: list[str], role: str, restored: bool, error: str, ours
     if restored and error:
         return [
             advise(
-                f"{names} could not be brought back: {split_error(error)[0]} Delete the cluster before you start it "
-                "again with cluster-up.",
+                f"{names} could not be brought back: {split_error(error)[0]} To start anew with cluster-up, "
+                "first delete the cluster, which loses its services.",
                 "cluster-down",
                 wipe="true",
             )

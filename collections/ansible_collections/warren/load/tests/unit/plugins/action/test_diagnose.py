@@ -50,7 +50,7 @@ def test_an_endpoint_that_does_not_answer_is_the_only_problem():
     (finding,) = run([MANAGER], {"msg": "Connection refused"})["findings"]
     assert (finding["what"], finding["remedy"]) == (
         "The cluster does not answer.",
-        "Check that a manager runs at warren_load_endpoint, and that the generator can reach it.",
+        "Check that a manager runs at warren_load_endpoint.",
     )
 
 

@@ -34,7 +34,7 @@ def test_a_slow_sudo_is_asked_again(monkeypatch, answers, asked, state_dir, refu
     action = login.ActionModule(Mock(args={}, check_mode=False, async_val=0), Mock(), Mock(), Mock(), Mock(), Mock())
     execute = Mock(side_effect=answers)
     monkeypatch.setattr(action, "_low_level_execute_command", execute)
-    result = action.act({}, {})
+    result = action.act({"finds_client": False}, {})
     assert (execute.call_count, result["state_dir"], result["refused"]) == (asked, state_dir, refused)
     assert result.get("_trouble", {}).get("msg", "") == (str(GONE) if answers == [GONE] else refused)
 
@@ -57,7 +57,10 @@ def test_a_missing_python_is_reported_and_refuses_nothing(monkeypatch, tmp_path,
 
     action = login.ActionModule(Mock(args={}, check_mode=False, async_val=0), Mock(), Mock(), Mock(), Mock(), Mock())
     monkeypatch.setattr(action, "_run_command", run)
-    result = action.act({}, {"ansible_python_interpreter": python, "ansible_interpreter_python_fallback": ["python3"]})
+    result = action.act(
+        {"finds_client": False},
+        {"ansible_python_interpreter": python, "ansible_interpreter_python_fallback": ["python3"]},
+    )
     assert result["refused"] == ""
     assert result.get("_trouble", {}).get("msg", "").partition(" was not found")[0] == missing
 
@@ -67,7 +70,7 @@ def test_a_broken_pipe_does_not_hide_the_reason(monkeypatch):
     execute = Mock(side_effect=[AnsibleConnectionFailure("[Errno 32] Broken pipe"), GONE])
     monkeypatch.setattr(action, "_low_level_execute_command", execute)
     monkeypatch.setattr(login.ansible_compat, "is_pipelining_enabled", lambda _action: True)
-    assert action.act({}, {})["_trouble"] == {"unreached": True, "msg": str(GONE)}
+    assert action.act({"finds_client": False}, {})["_trouble"] == {"unreached": True, "msg": str(GONE)}
     assert execute.call_args.kwargs == {"in_data": None}
 
 

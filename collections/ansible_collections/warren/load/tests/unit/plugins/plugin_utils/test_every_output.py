@@ -126,6 +126,7 @@ def of_diagnose(folder: Path, text: str) -> dict[str, str]:
         "_ours": True,
         "_embedded": False,
         "_endpoint": False,
+        "_unguarded": {},
         "folder": str(folder / "diagnosis"),
     }
     result = action.act(options, {"my_password": VALUE})

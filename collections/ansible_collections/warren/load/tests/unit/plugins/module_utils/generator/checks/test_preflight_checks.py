@@ -13,9 +13,9 @@ from ansible_collections.warren.load.plugins.module_utils.generator.checks.prefl
     Requirements,
     findings,
     memory_needed,
+    missing_manager_cause,
     no_leader_message,
     refusals,
-    unreachable_message,
 )
 from ansible_collections.warren.load.plugins.module_utils.records.cluster_view import ClusterView
 from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
@@ -163,7 +163,7 @@ def test_calls_and_workers_that_share_a_connection_need_no_files() -> None:
 
 def test_a_listed_manager_must_answer() -> None:
     (found,) = refusals(cluster(managers=[manager(1), manager(2), manager(3, reachable=False)]), WANTED)
-    assert found.startswith("Manager manager-3 (10.0.0.3:8080) does not answer: start it")
+    assert found.startswith("Manager manager-3 (10.0.0.3:8080) does not answer: see with diagnose.yml")
 
 
 def test_some_workers_may_be_missing() -> None:
@@ -290,16 +290,26 @@ def test_a_clock_that_may_be_right_is_not_accused() -> None:
     assert findings(cluster(), dataclasses.replace(WANTED, hosts=[host("here", "generator"), slow])) == []
 
 
+ABSENT_MANAGER = {"host": {"kind": "manager"}, "absent": {"m1": "x"}}
+RUNNING_MANAGER = {"host": {"kind": "manager"}, "processes": [{"kind": "manager"}]}
+ABSENT_WORKER, LOST_HOST = {"host": {"kind": "worker"}, "absent": {"w1": "x"}}, {"name": "m1", "unreachable": True}
+
+
 @pytest.mark.parametrize(
     ("hosts", "remedy"),
     [
-        ([], "start the cluster, or correct warren_load_endpoint"),
-        ([{"name": "m1", "unreachable": True}], "start the machine (for a Lima VM, run limactl start m1)"),
-        ([{"name": "m1", "absent": {"m1": "x"}}], "no manager process runs for m1: start it with warren cluster init"),
+        ([LOST_HOST], "start the machine (for a Lima VM, run limactl start m1)"),
+        ([ABSENT_MANAGER, ABSENT_WORKER], "No manager process runs for m1: start it with warren cluster init"),
+        ([ABSENT_MANAGER | {"_servers": {"m1": ["127.0.0.1:8080"]}}], "set warren_load_api_address=127.0.0.1:8080"),
     ],
 )
 def test_why_nobody_answers(hosts: list[dict[str, Any]], remedy: str) -> None:
-    assert remedy in unreachable_message("nothing answers at x:1", hosts)
+    assert remedy in missing_manager_cause(hosts)
+
+
+@pytest.mark.parametrize("hosts", [[], [ABSENT_WORKER], [RUNNING_MANAGER, ABSENT_MANAGER, LOST_HOST]])
+def test_no_start_is_advised_while_a_manager_may_run(hosts: list[dict[str, Any]]) -> None:
+    assert missing_manager_cause(hosts) == ""
 
 
 def test_who_answers_where_nobody_leads() -> None:

@@ -344,6 +344,14 @@ def test_the_node_behind_our_script_is_recorded_and_stopped(start, port, tmp_pat
 
 
 @linux
+def test_a_manager_at_another_address_is_named(start, port):
+    start("exec ./node cluster init --api-addr ADDRESS", f"127.0.0.1:{port}")
+    target = targets.Target("boss", api_addresses=[f"192.0.2.1:{port}"])
+    assert targets.find(target)[0] is None
+    assert f"127.0.0.1:{port}" in targets.other_servers(target)
+
+
+@linux
 def test_unexpected_workers_are_found_but_not_those_of_another_cluster(start, port, tmp_path):
     address, other = f"127.0.0.1:{port}", f"127.0.0.2:{port}"
     manager = start("exec ./node cluster init --api-addr ADDRESS", address)

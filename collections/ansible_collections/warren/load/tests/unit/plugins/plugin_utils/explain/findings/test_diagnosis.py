@@ -86,9 +86,9 @@ def test_what_could_not_be_seen_is_not_said_to_be_well() -> None:
     ]
     lines = said(lambda p: row(p, "m1").update(pid=None, rss=None)).splitlines()
     assert [line for line in lines if line[0] == "?"] == [
-        "? Managers keep up, and disks have room: unknown, because m1 does not run",
-        "? Memory is within the guide's limits: unknown, because m1 does not run",
-        "? Metrics and profiles are available: unknown, because m1 does not run",
+        "? Managers keep up, and disks have room: unknown, because m1 was not found",
+        "? Memory is within the guide's limits: unknown, because m1 was not found",
+        "? Metrics and profiles are available: unknown, because m1 was not found",
     ]
     lines = said(lambda p: p.update(hosts={host: {"error": "refused"} for host in p["hosts"]})).splitlines()
     assert [line for line in lines if line[0] == "✓"] == ["✓ There is a leader", "✓ Containers are placed and run"]
@@ -120,7 +120,25 @@ CASES: dict[str, tuple[Any, str, str, str]] = {
         "is not running",
         "containerd and runc",
     ),
-    "not registered": (lambda p: p["cluster"]["node_list"].pop(), "workers", "w2 is not registered", "register"),
+    "not registered": (lambda p: p["cluster"]["node_list"].pop(), "workers", "w2 is not registered", "log"),
+    "manager on loopback": (
+        lambda p: row(p, "m1").update(pid=None, why="it uses 127.0.0.1:8080", servers=["127.0.0.1:8080"]),
+        "managers",
+        "No manager was found at the address",
+        "warren_load_api_address=127.0.0.1:8080 for its host, and list that host in the group generators",
+    ),
+    "manager out of reach": (
+        lambda p: p.update(cluster={"msg": "No.", "_symptom": {"text": "No"}, "_causes": "A VPN may be in the way."}),
+        "leader",
+        "does not answer",
+        "A VPN",
+    ),
+    "no firewall": (
+        lambda p: p.update(unguarded={"what": "It is gone.", "remedy": "Restore it."}),
+        "firewall",
+        "gone",
+        "Restore",
+    ),
     "no leader": (lambda p: p["cluster"].update(leader=None), "leader", "has no leader", "majority"),
     "no answer": (lambda p: p.update(cluster={"msg": "nobody"}), "leader", "does not answer", "managers"),
     "busy": (lambda p: row(p, "m1").update(cpu_share=99.0), "load", "m1 is short of CPU", "a smaller load"),
@@ -128,7 +146,7 @@ CASES: dict[str, tuple[Any, str, str, str]] = {
         lambda p: p["hosts"]["m1"].update(disk_free=1 << 20),
         "disk",
         "disk of m1 is nearly full",
-        "free some space",
+        "Free some space",
     ),
     "memory": (lambda p: row(p, "m1").update(rss=600 << 20), "memory", "m1 uses more memory than", "capture-profiles"),
     "old heartbeat": (
@@ -212,7 +230,7 @@ CASES: dict[str, tuple[Any, str, str, str]] = {
         lambda p: p["hosts"]["m1"]["ports"].update({"9090": "other"}),
         "ports",
         "another program",
-        "Stop that program",
+        "another port",
     ),
     "bare host": (
         lambda p: p["hosts"]["w1"].update(containerd=False),
@@ -251,6 +269,20 @@ def test_what_is_wrong_is_said_with_how_it_is_known_and_what_to_do(case: str) ->
     assert finding.how
     assert remedy in finding.remedy
     assert all(sentence.endswith(".") for sentence in (finding.what, split_error(finding.remedy)[0]))
+
+
+@pytest.mark.parametrize("ours", [True, False])
+@pytest.mark.parametrize("case", CASES)
+def test_a_wipe_is_advised_only_for_a_lost_manager_and_says_what_goes(case: str, ours: bool) -> None:
+    for finding in found(lambda p: (CASES[case][0](p), p.update(ours=ours))):
+        if "wipe" in finding.remedy or "empty data" in finding.remedy:
+            assert "is not running" in finding.what or "has no leader" in finding.what
+            assert "services" in finding.remedy
+
+
+def test_the_port_of_a_manager_that_was_not_found_is_not_called_another_programs() -> None:
+    findings = found(lambda p: (row(p, "m1").update(pid=None), p["hosts"]["m1"]["ports"].update({"9090": "other"})))
+    assert [finding.check for finding in findings] == ["managers"]
 
 
 @pytest.mark.parametrize("symptom", ["disk", "panic"])

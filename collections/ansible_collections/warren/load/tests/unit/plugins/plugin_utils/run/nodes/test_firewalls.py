@@ -75,7 +75,7 @@ def test_the_login_the_controller_and_the_listed_hosts_are_admitted(tmp_path, mo
     (call,) = tasks.host.called("_firewall", "present")
     assert call["hosts"] == ["203.0.113.1", "192.168.1.5", "10.0.0.1", "2001:db8::1", "192.0.2.2"]
     tasks("restrict_ports")
-    assert tasks.host.lines == ["Warren's ports on manager-1 answer only 10.9.0.0/16, 203.0.113.1, 10.0.0.1."]
+    assert tasks.host.said == ["Warren's ports on manager-1 answer only 10.9.0.0/16, 203.0.113.1, 10.0.0.1."]
 
 
 @pytest.mark.parametrize(
