@@ -147,7 +147,9 @@ def test_no_stranger_gets_in_after_a_flush_or_without_the_holder(tmp_path: Path)
             output = tmp_path / f"output-{number}"
             with ThreadPoolExecutor() as pool:
                 run = pool.submit(hosts.paste, f"{load} >{output}")
-                eventually(lambda output=output: output.exists() and "\ncreate " in output.read_text(), 300)
+                eventually(
+                    lambda output=output: output.exists() and "\ncreate " in output.read_text(), 300, output.read_text
+                )
                 assert hosts.run("manager-1", damage) == ""
             assert run.result().returncode == 0, output.read_text()
             assert hosts.run("manager-1", "nft list tables").count("warren_load_") == 1
