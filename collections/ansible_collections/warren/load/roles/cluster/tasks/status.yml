@@ -4,7 +4,7 @@
   ansible.builtin.debug:
     msg: >-
       {{ 'The sandbox %s is not running: playbook cluster-up starts it.' | format(cluster_settings.name) if cluster_settings.lost_nodes | length == 0 else
-         'The sandbox %s runs, but the pid files of %s are gone: playbook cluster-down stops it.'
+         'The sandbox %s runs, but the pid files of %s are gone: playbook cluster-down deletes it with its services.'
          | format(cluster_settings.name, cluster_settings.lost_nodes | join(', ')) }}
   vars:
     cluster_settings: "{{ lookup('warren.load.cluster') }}"
@@ -45,3 +45,10 @@
         cluster_lookers: >-
           {{ hostvars | dict2items | selectattr('value.cluster_seen', 'defined') | selectattr('value.cluster_seen.seen', 'defined')
              | selectattr('value.cluster_seen.seen.containers') | map(attribute='key') | list }}
+
+    - name: Check that the managers keep strangers out
+      ansible.builtin.fail:
+        msg: "{{ cluster_unguarded.what }} {{ cluster_unguarded.remedy }}"
+      vars:
+        cluster_unguarded: "{{ lookup('warren.load._run', 'unguarded') }}"
+      when: cluster_unguarded | length > 0
