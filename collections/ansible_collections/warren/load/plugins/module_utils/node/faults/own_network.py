@@ -77,6 +77,9 @@ def _entered(node_dir: str | None) -> Iterator[None]:
         return
     holder = isolation.network_holder(node_dir)
     if holder is None:
-        raise FaultError(f"The network namespace of {os.path.basename(node_dir)} is gone: run playbook cluster-down.")
+        raise FaultError(
+            f"The network namespace of {os.path.basename(node_dir)} is gone: delete the sandbox with its services "
+            "(playbook cluster-down)."
+        )
     with namespaces.network_of(holder):
         yield

@@ -25,7 +25,7 @@ def target_process(ask: FaultRequest) -> identity.PidRecord:
         raise FaultError(f"No such process: {ask.name} has ended; start it again.")
     if record is None:
         raise FaultError(
-            f"No such process: there is no record of {ask.name} in {ask.pid_file or 'a pid file'}; start the cluster "
+            f"No such process: there is no record of {ask.name} in {ask.pid_file or 'a pid file'}; start it "
             "with playbook cluster-up, or choose another target with warren_load_fault_target."
         )
     if ask.pid and record.pid != ask.pid:
@@ -37,12 +37,12 @@ def target_process(ask: FaultRequest) -> identity.PidRecord:
         return record
     if process_table.start_time(record.pid) is not None:
         raise FaultError(
-            f"The pid changed: process {record.pid} is no longer {ask.name}, because the pid was reused; start the "
-            "cluster again with playbooks cluster-down and cluster-up."
+            f"The pid changed: process {record.pid} is no longer {ask.name}, because the pid was reused; "
+            "diagnose.yml shows why it ended, and how to start it."
         )
     raise FaultError(
-        f"No such process: {ask.name} (process {record.pid}) has ended; start the cluster again with playbooks "
-        "cluster-down and cluster-up, or choose another target with warren_load_fault_target."
+        f"No such process: {ask.name} (process {record.pid}) has ended; diagnose.yml shows why, and how to start it. "
+        "Or choose another target with warren_load_fault_target."
     )
 
 
@@ -54,7 +54,7 @@ def target_plan(ask: FaultRequest) -> InjectionPlan:
 
 def no_process(plan: InjectionPlan) -> MissedFault | None:
     """Return why a fault of the whole host could not reach Warren, or None if the target ran there when it began."""
-    return None if "pid" in plan else MissedFault(f"{plan['name']} was not running", "Start the cluster again.")
+    return None if "pid" in plan else MissedFault(f"{plan['name']} was not running", "diagnose.yml shows why.")
 
 
 def signal_process(pid: int, start: str, signum: signal.Signals) -> bool:

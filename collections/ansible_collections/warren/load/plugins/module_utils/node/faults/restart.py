@@ -44,7 +44,8 @@ class Restart(Kill):
         if supervision.saved_command(ask.pid_file) is None:
             return (
                 f"Fault `{ask.kind}` needs the command that started {ask.name}, which is saved only for managers, and "
-                "since release 0.7.0: start the cluster again with playbooks cluster-down and cluster-up."
+                "since release 0.7.0: replace the cluster with playbooks cluster-down and cluster-up, which loses its "
+                "services."
             )
         owner = os.stat(supervision.command_file(ask.pid_file)).st_uid
         if owner != os.geteuid():
