@@ -1,6 +1,6 @@
 ---
 # Starts the missing nodes of the sandbox, or of a cluster with warren_load_binary. Other clusters are left alone.
-# In a load test (bring_up_run), an error is deferred until the verdict, so that the nodes that were started are still stopped.
+# No task may fail for good, because Ansible would end the playbook. A load test (bring_up_run) must still stop its nodes, and cluster-up must name them.
 - name: Stop the cluster that is replaced
   hosts: "{{ lookup('warren.load._run', 'hosts_to_replace') }}"
   strategy: ansible.builtin.linear
@@ -12,14 +12,10 @@
       block:
         - name: Stop the cluster that is replaced
           warren.load._run: {stage: replace}
-      rescue: &keep_or_fail
-        - name: Remember the error for the verdict
+      rescue: &remember
+        - name: Remember the first error
           ansible.builtin.set_fact:
-            bring_up_trouble: "{{ ansible_failed_result.msg | default('unknown', true) }}"
-        - name: Fail because the cluster is not up
-          ansible.builtin.fail:
-            msg: "{{ inventory_hostname }}: the cluster is not up, see above."
-          when: not bring_up_run | default(false)
+            bring_up_trouble: "{{ bring_up_trouble | default((ansible_failed_result | default({})).msg) | default('unknown', true) }}"
 
 - name: Correct the clocks of our own VMs
   ansible.builtin.import_playbook: _clocks.yml
@@ -54,24 +50,28 @@
         - lookup('warren.load._setting', 'port_base') == ''
         - bring_up_cluster.sandbox and not bring_up_cluster.found and bring_up_cluster.lost_nodes | length == 0
 
-    - name: Install the simulator
-      ansible.builtin.import_role:
-        name: warren.load.simulator
-        rolespec_validate: false
-      when:
-        - not bring_up_cluster.sandbox
-        - >-
-          bring_up_cluster.simulated or bring_up_cluster.hollow_hosts | length > 0 or bring_up_cluster.hollow_workers > 0
-          or bring_up_cluster.capacity_dimension == 'nodes'
+    - name: Install the simulator, and remember errors
+      block:
+        - name: Install the simulator
+          ansible.builtin.import_role:
+            name: warren.load.simulator
+            rolespec_validate: false
+          when:
+            - not bring_up_cluster.sandbox
+            - >-
+              bring_up_cluster.simulated or bring_up_cluster.hollow_hosts | length > 0 or bring_up_cluster.hollow_workers > 0
+              or bring_up_cluster.capacity_dimension == 'nodes'
+      rescue: *remember
 
     - name: Create the hosts of the sandbox, and remember errors
       when:
         - bring_up_cluster['_network'].in_inventory
         - not bring_up_restore | default(false) and not (ansible_check_mode and bring_up_run | default(false))
+        - bring_up_trouble is not defined
       block:
         - name: Create the namespace hosts of the sandbox
           warren.load._run: {stage: create_sandbox_hosts}
-      rescue: *keep_or_fail
+      rescue: *remember
 
     - name: Give the sandbox's real managers network namespaces
       ansible.builtin.import_role:
@@ -147,36 +147,36 @@
         - name: Remember the error for the verdict
           ansible.builtin.set_fact:
             bring_up_trouble: "{{ (ansible_failed_result | default({})).msg | default('another manager failed', true) }}"
-        - name: Record a crash at start-up
-          warren.load._run: {stage: record_failed_start}
-        - name: Fetch the log of the host
-          ansible.builtin.import_role:
-            name: warren.load.cluster
-            tasks_from: hosts/inspect
-            rolespec_validate: false
-          vars:
-            cluster_evidence_dir: "{{ bring_up_cluster.controller_dir }}/logs"
-            cluster_only_logs: true
-          when: bring_up_cluster.ours
-        - name: Remove the network namespaces of the managers
-          warren.load._run: {stage: remove_manager_namespaces}
-          when:
-            - not (bring_up_run | default(false) or bring_up_restore | default(false))
-            - lookup('warren.load._run', 'manager_namespaces_unused')
+        - name: Collect the evidence, and remember errors
+          block:
+            - name: Record a crash at start-up
+              warren.load._run: {stage: record_failed_start}
+            - name: Fetch the log of the host
+              ansible.builtin.import_role:
+                name: warren.load.cluster
+                tasks_from: hosts/inspect
+                rolespec_validate: false
+              vars:
+                cluster_evidence_dir: "{{ bring_up_cluster.controller_dir }}/logs"
+                cluster_only_logs: true
+              when: bring_up_cluster.ours
+            - name: Remove the network namespaces of the managers
+              warren.load._run: {stage: remove_manager_namespaces}
+              when:
+                - not (bring_up_run | default(false) or bring_up_restore | default(false))
+                - lookup('warren.load._run', 'manager_namespaces_unused')
+          rescue: *remember
         - name: Remove the firewall of a manager that did not start
           warren.load._run: {stage: remove_firewall}
           failed_when: false
           when: inventory_hostname in bring_up_cluster['_exposed'] and not ansible_check_mode
-        - name: Fail because the cluster is not up
-          ansible.builtin.fail:
-            msg: >-
-              {{ inventory_hostname }}: the cluster is not up, see above{{
-              '; its log is in ' ~ cluster_seen.fetched if (cluster_seen | default({})).fetched is defined else '' }}.
-          when: not (bring_up_run | default(false) or bring_up_restore | default(false))
       always:
-        - name: Count the first manager's starts
-          warren.load._run: {stage: count_starts}
+        - name: Count the starts, and remember errors
           when: manager_founded['_starts'].attempts | default(0) > 0
+          block:
+            - name: Count the first manager's starts
+              warren.load._run: {stage: count_starts}
+          rescue: *remember
 
 - name: Choose the workers to start
   hosts: generators[0]
@@ -184,9 +184,12 @@
   gather_facts: false
   tags: [bring_up]
   tasks:
-    - name: Find the workers that need a start
-      warren.load._run: {stage: choose_workers}
+    - name: Choose the workers, and remember errors
       when: groups['workers'] | default([]) | length > 0
+      block:
+        - name: Find the workers that need a start
+          warren.load._run: {stage: choose_workers}
+      rescue: *remember
 
 # Each kind of worker has its own play, because skipping a task takes as long as running a short one.
 - name: Start hollow workers on their hosts
@@ -212,17 +215,20 @@
           vars:
             hollow_workers_for_run: "{{ bring_up_for_run }}"
       rescue: &record_missing
-        - name: Record why the worker is missing
-          warren.load._run: {stage: record_missing_worker}
-        - name: Fetch the log of the host
-          ansible.builtin.import_role:
-            name: warren.load.cluster
-            tasks_from: hosts/inspect
-            rolespec_validate: false
-          vars:
-            cluster_evidence_dir: "{{ bring_up_cluster.controller_dir }}/logs"
-            cluster_only_logs: true
-          when: (ansible_failed_result | default({})).unreached is not defined
+        - name: Collect the evidence, and remember errors
+          block:
+            - name: Record why the worker is missing
+              warren.load._run: {stage: record_missing_worker}
+            - name: Fetch the log of the host
+              ansible.builtin.import_role:
+                name: warren.load.cluster
+                tasks_from: hosts/inspect
+                rolespec_validate: false
+              vars:
+                cluster_evidence_dir: "{{ bring_up_cluster.controller_dir }}/logs"
+                cluster_only_logs: true
+              when: (ansible_failed_result | default({})).unreached is not defined
+          rescue: *remember
 
 - name: Start real workers
   hosts: "{{ lookup('warren.load._run', 'workers_to_start') }}"
@@ -278,10 +284,8 @@
           loop: "{{ lookup('warren.load.cluster').manager_hosts[:1] }}"
           delegate_to: "{{ item }}"
           ignore_unreachable: true
+          failed_when: false
           when: bring_up_run | default(false)
-        - name: Fail because the cluster is not up
-          warren.load._fail:
-          when: not (bring_up_run | default(false) or bring_up_restore | default(false))
 
 - name: Start the fleets of hollow workers
   hosts: "{{ (groups['hollow_workers'] | default([]) + (groups['generators'] | default([]))[:1]) | unique }}"

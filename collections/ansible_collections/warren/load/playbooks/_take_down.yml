@@ -22,6 +22,11 @@
     take_down_keeps: >-
       {{ take_down_run | default(false) and lookup('warren.load.cluster').keep
          and lookup('warren.load._run', 'planned') }}
+    # With `keep`, no node is marked as the run's own. If the run stops its new manager all the same, the workers go too.
+    take_down_gives_up: >-
+      {{ lookup('warren.load.cluster').keep and not take_down_stays
+         and lookup('warren.load.cluster').manager_hosts | map('extract', hostvars) | selectattr('manager_founded.started', 'defined')
+             | map(attribute='manager_founded.started') is any }}
   tasks:
     # With a `when` on the import instead, each host would fork for each task only to skip it.
     - &skip_other_kind
@@ -33,7 +38,8 @@
       ansible.builtin.meta: end_host
       when: >-
         take_down_in_use or inventory_hostname not in hollow_workers_cluster.fleet_hosts + [hollow_workers_cluster.generator]
-        or take_down_run | default(false) and (not hollow_workers_started or take_down_keeps or take_down_stays and not hollow_workers_leave)
+        or take_down_run | default(false)
+           and (not (hollow_workers_started or take_down_gives_up) or take_down_keeps or take_down_stays and not hollow_workers_leave)
         or take_down_left | default(false) and (hostvars[hollow_workers_cluster.generator].load_lock.note is not defined)
 
     - name: Stop the fleet, and remember errors
@@ -65,7 +71,8 @@
       ansible.builtin.meta: end_host
       when: >-
         take_down_in_use or worker_cluster.endpoint != ''
-        or take_down_run | default(false) and (not (worker_started or lookup('warren.load._run', 'worker_failed_to_start')) or take_down_stays)
+        or take_down_run | default(false) and (not (worker_started or take_down_gives_up or lookup('warren.load._run', 'worker_failed_to_start'))
+                                               or take_down_stays)
         or take_down_left | default(false)
            and (hostvars[worker_cluster.generator].load_lock.note is not defined or not take_down_finds_ours
                 or lookup('warren.load._run', 'has_lasting_worker'))
@@ -124,7 +131,7 @@
       ansible.builtin.meta: end_host
       when: >-
         take_down_in_use or manager_cluster.endpoint != ''
-        or take_down_run | default(false) and (not manager_started or take_down_stays)
+        or take_down_run | default(false) and (not (manager_started or _manager_start_is_unknown) or take_down_stays)
         or take_down_left | default(false) and (hostvars[manager_cluster.generator].load_lock.note is not defined or not take_down_finds_ours)
 
     - name: Skip hosts where no manager was started
@@ -142,7 +149,7 @@
             rolespec_validate: false
           vars:
             manager_keep_log: "{{ take_down_run | default(false) or take_down_left | default(false) }}"
-            manager_stop_only: "{{ {'run': 'yes'} if take_down_left | default(false) else {} }}"
+            manager_stop_only: "{{ {'run': 'yes'} if take_down_left | default(false) or take_down_run | default(false) and not manager_started else {} }}"
             _manager_watch_for: "{{ take_down_watch_for }}"
       rescue: *keep_trouble
 

@@ -1,14 +1,27 @@
 ---
+# Every play has the variable settings_playbook, which hides the settings that a clean-up does not use.
 - name: Check the settings
   ansible.builtin.import_playbook: _settings.yml
-  vars: {settings_playbook: cleanup}
+  vars: &clean_up {settings_playbook: cleanup}
 
 - name: Check that no run is in progress
   hosts: generators[0]
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [cleanup]
+  vars: *clean_up
   tasks:
+    # A run or series that cleans up after itself leaves this to the user's own cleanup.
+    - name: Clean the controller, and remember errors
+      when: load_only_run is not defined
+      block:
+        - name: Remove what killed playbooks left on the controller
+          warren.load._run: {stage: remove_abandoned}
+      rescue:
+        - name: Remember the error
+          ansible.builtin.set_fact:
+            cleanup_controller_trouble: "{{ ansible_failed_result.msg }}"
+
     - name: Install the libraries of the generator
       ansible.builtin.import_role:
         name: warren.load.generator
@@ -27,6 +40,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [cleanup]
+  vars: *clean_up
   tasks:
     - name: Look for Warren's nodes
       warren.load._run: {stage: find_nodes}
@@ -57,6 +71,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [cleanup]
+  vars: *clean_up
   tasks:
     - name: Skip the generators while a run is in progress
       ansible.builtin.meta: end_play
@@ -77,13 +92,14 @@
 # Stopping a run's own sandbox removes its services too, which is faster than deleting them.
 - name: Stop the sandbox nodes that earlier runs started
   ansible.builtin.import_playbook: _take_down.yml
-  vars: {take_down_left: true, take_down_if_sandbox: true}
+  vars: {<<: *clean_up, take_down_left: true, take_down_if_sandbox: true}
 
 - name: Clean the cluster
   hosts: generators[0]
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [cleanup]
+  vars: *clean_up
   tasks:
     - name: Read which containers earlier runs had
       ansible.builtin.import_role:
@@ -109,6 +125,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [cleanup]
+  vars: *clean_up
   tasks:
     - name: Remove containers, and remember errors
       block:
@@ -126,6 +143,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [cleanup]
+  vars: *clean_up
   tasks:
     - name: Look for the owners of unknown containers
       ansible.builtin.import_role:
@@ -137,6 +155,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [cleanup]
+  vars: *clean_up
   tasks:
     - name: Handle orphans, and remember errors
       when: cleanup_host_trouble is not defined
@@ -150,22 +169,24 @@
 # On other hosts, stop the nodes last: only the managers can tell which containers belong to a run.
 - name: Stop the nodes that earlier runs started
   ansible.builtin.import_playbook: _take_down.yml
-  vars: {take_down_left: true, take_down_if_sandbox: false}
+  vars: {<<: *clean_up, take_down_left: true, take_down_if_sandbox: false}
 
 - name: Report the state of the cluster
   hosts: *all_hosts
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [cleanup]
+  vars: *clean_up
   tasks:
     - name: Skip hosts that are clean
       ansible.builtin.meta: end_host
-      when: cleanup_trouble is not defined and cleanup_host_trouble is not defined
+      when: cleanup_trouble is not defined and cleanup_host_trouble is not defined and cleanup_controller_trouble is not defined
 
     - name: Check that the cluster is clean
       ansible.builtin.fail:
-        msg: "{{ [cleanup_trouble | default(''), cleanup_host_trouble | default('')] | select | join('\n') }}"
+        msg: "{{ [cleanup_trouble | default(''), cleanup_host_trouble | default(''), cleanup_controller_trouble | default('')] | select | join('\n') }}"
 
 - name: Report what could not be stopped
   ansible.builtin.import_playbook: _take_down_report.yml
+  vars: *clean_up
   tags: [cleanup]

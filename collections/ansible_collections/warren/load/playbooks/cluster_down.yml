@@ -1,13 +1,15 @@
 ---
+# Every play has the variable settings_playbook, which hides the settings that a clean-up does not use.
 - name: Check the settings
   ansible.builtin.import_playbook: _settings.yml
-  vars: {settings_playbook: cluster-down}
+  vars: &clean_up {settings_playbook: cluster-down}
 
 - name: Protect a load test in progress
   hosts: generators[0]
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [take_down]
+  vars: *clean_up
   tasks:
     - name: Check that no load test uses the cluster
       ansible.builtin.import_role:
@@ -17,12 +19,14 @@
 
 - name: Stop the cluster
   ansible.builtin.import_playbook: _take_down.yml
+  vars: *clean_up
 
 - name: Remove what is left of the cluster
   hosts: generators[0]
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [take_down]
+  vars: *clean_up
   tasks:
     # Skip the rest of the play if stopping a node failed: the pid files are still needed, and one of our own nodes may still answer.
     - name: Skip this if something was not stopped
@@ -43,4 +47,5 @@
 
 - name: Report what could not be stopped
   ansible.builtin.import_playbook: _take_down_report.yml
+  vars: *clean_up
   tags: [take_down]

@@ -34,3 +34,12 @@
 - name: Start the cluster
   ansible.builtin.import_playbook: _bring_up.yml
   vars: {settings_playbook: cluster-up}
+
+- name: Report a failed start
+  hosts: generators[0]
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tags: [always]
+  tasks:
+    - name: Check that the cluster is up
+      warren.load._run: {stage: confirm_cluster}

@@ -30,6 +30,7 @@ from ..plugin_utils.phases import PHASES, USER_TASKS
 from ..plugin_utils.plan import scenario_files, selection
 from ..plugin_utils.run import cluster_lookup
 from ..plugin_utils.settings import mistyped, other_account, unused
+from ..plugin_utils.settings.clean_ups import ONLY_SELECTORS, CleanUp
 from ..plugin_utils.settings.cluster import sandbox_network
 from ..plugin_utils.settings.cluster.inventory import HOLLOW_GROUP, abbreviate_names
 from ..plugin_utils.settings.declarations import (
@@ -44,7 +45,7 @@ from ..plugin_utils.settings.evaluation import Values
 from ..plugin_utils.settings.mistyped import SettingsProblem
 from ..plugin_utils.settings.model import Settings
 from ..plugin_utils.settings.public_variables import host_settings, public_variables, typed_variables
-from ..plugin_utils.settings.values import Public
+from ..plugin_utils.settings.values import Public, meant_setting
 from . import _fail
 
 WORKER_STARTING_PLAYBOOKS = ("run", "repeat", "ab", "qualify", "cluster-up")  # those that start simulated workers
@@ -74,8 +75,7 @@ class ActionModule(_fail.ActionModule):
             # Under the wrong account, other errors would mislead: hosts seem to be missing, and folders unsafe.
             problems = [problem for problem in account_problems if problem.fatal] or [
                 *account_problems,
-                *problems,
-                *check.problems(not problems),
+                *check.all_problems(problems),
             ]
         texts = list(dict.fromkeys(problem.text for problem in problems))
         if options["playbook"] not in NEVER_REFUSED and any(problem.fatal for problem in problems):
@@ -90,7 +90,8 @@ class _Check:
     def __init__(self, playbook: str, variables: Variables, templar: Templar, loader: DataLoader) -> None:
         self.playbook, self.used = playbook, unused.USED.get(playbook, unused.ALL)
         self.variables, self.context = variables, (variables, templar, loader)
-        self.public = public_variables(templar, loader, variables)
+        self.clean_up = CleanUp.of(variables, templar.template)
+        self.public = public_variables(templar, loader, {**variables, "settings_playbook": ""})  # every setting
         self.typed = typed_variables(loader, variables)
         # A playbook with a verdict refuses to ignore these settings. A series has checked them for all its runs.
         self.is_in_series = FROM_PARENT in self.typed
@@ -108,6 +109,24 @@ class _Check:
         evaluated = Values.of(variables)
         self.hosts = {host: host_settings(*raw_vars, evaluated) for host, raw_vars in self.raw.items()}
 
+    def all_problems(self, errors: list[SettingsProblem]) -> list[SettingsProblem]:
+        """Return the ``errors`` of the lookup, and the other problems. A clean-up only warns of most of them."""
+        if not self.clean_up:
+            return [*errors, *self.problems(not errors)]
+        variables, templar, loader = self.context
+        refusals = errors
+        if self.has_cluster:
+            cluster = cluster_lookup.derive({**variables, ONLY_SELECTORS: True}, templar, loader)
+            refusals = [
+                SettingsProblem(text, True) for text in cluster["errors"] if text not in cluster["_start_errors"]
+            ]
+        for name in SETTINGS:
+            self.public.get(name)
+        others = [*errors, *map(SettingsProblem, self.public.errors), *self.problems(not refusals)]
+        selectors = self.clean_up.selectors
+        refusals = [*refusals, *(problem for problem in others if problem.fatal and problem.setting in selectors)]
+        return refusals or [SettingsProblem(problem.text) for problem in others]
+
     def problems(self, valid: bool) -> list[SettingsProblem]:
         """Return all errors and warnings about the settings.
 
@@ -117,6 +136,7 @@ class _Check:
         problems = [
             *self._mistyped(),
             *self._invalid_host_settings(),
+            *self._unresolved_selectors(),
             *self._build_beside_endpoint(),
             *self._conflicting_totals(),
             *self._unfit_machine(),
@@ -190,20 +210,35 @@ class _Check:
 
     def _invalid_host_settings(self) -> Iterator[SettingsProblem]:
         """Report invalid settings in the variables of hosts other than the current one."""
-        errors: dict[str, list[str]] = {}
+        errors: dict[tuple[str, str], list[str]] = {}
         for host, settings in self.hosts.items():
-            values = {PREFIX + name: value for name, value in settings.items() if value != self.public.given(name)}
-            public = Public({name: value for name, value in values.items() if name not in self.typed}, VARIABLES)
-            for name in settings.keys() & set(self.used) & (unused.ALL if host == self.reader else PER_NODE_SETTINGS):
-                public.get(name)
-            for error in sorted(public.errors):
-                errors.setdefault(error, []).append(host)
-        for error, hosts in errors.items():
+            read = set(self.used) & (unused.ALL if host == self.reader else PER_NODE_SETTINGS)
+            for name, value in sorted(settings.items()):
+                if value != self.public.given(name) and PREFIX + name not in self.typed:
+                    public = Public({PREFIX + name: value}, VARIABLES)
+                    if name in read:
+                        public.get(name)
+                    for error in public.errors:
+                        errors.setdefault((meant_setting(PREFIX + name), error), []).append(host)
+        for (name, error), hosts in errors.items():
             if error not in self.public.errors:
-                yield SettingsProblem(
-                    f"In the variables of {abbreviate_names(hosts)}: {error}",
-                    self.playbook not in ("cluster-down", "hosts-down"),
+                yield SettingsProblem(f"In the variables of {abbreviate_names(hosts)}: {error}", True, setting=name)
+
+    def _unresolved_selectors(self) -> Iterator[SettingsProblem]:
+        """Report the hosts on which a clean-up cannot tell what to remove, because a template fails."""
+        for name in sorted(self.clean_up.selectors) if self.clean_up and self.has_cluster else ():
+            variable, hosts = PREFIX + name, []
+            for host, (raw, template) in self.raw.items():
+                try:
+                    if variable in raw and name not in self.hosts[host]:
+                        ansible_compat.unless_omitted(template, raw[variable], "")
+                except AnsibleError:
+                    hosts.append(host)
+            if hosts and "localhost" not in hosts:
+                text = (
+                    f"In the variables of {abbreviate_names(hosts)}: {variable} cannot be resolved: correct its value."
                 )
+                yield SettingsProblem(text, True, setting=name)
 
     def _unread_beside_playbook(self) -> Iterator[SettingsProblem]:
         """Report settings in the group_vars and host_vars of the user's playbook, which an imported play lacks."""
@@ -267,9 +302,8 @@ class _Check:
         needed = {name for name in given.keys() & self.critical if unused.asks_for_test(name, self.public)}
         if self.has_cluster:
             settings = self.hosts[self.reader].items()
-            cluster = cluster_lookup.derive(
-                *self.context, {name: value for name, value in settings if name not in given}
-            )
+            changes = {} if self.clean_up else {name: value for name, value in settings if name not in given}
+            cluster = cluster_lookup.derive(*self.context, changes)
             reasons += self._unused_by_cluster(cluster)
             if self.public.given("worker_kind") == "hollow" and (cluster["ours"] or cluster["hollow_workers"]):
                 needed.discard("worker_kind")  # the run has what it asks for

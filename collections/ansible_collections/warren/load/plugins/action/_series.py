@@ -40,7 +40,7 @@ from ..plugin_utils.results.plain_data import plain
 from ..plugin_utils.results.redaction import collect_secrets
 from ..plugin_utils.results.results_error import ResultsError, reporting_damaged_results
 from ..plugin_utils.results.run_folders import write
-from ..plugin_utils.run import cluster_lookup
+from ..plugin_utils.run import abandoned, cluster_lookup
 from ..plugin_utils.run.state import Result
 from ..plugin_utils.series import launch, method, reporting, request
 from ..plugin_utils.series.children import SCENARIO, Children, own_objective_ids, planned_variables
@@ -247,7 +247,6 @@ class ActionModule(ControllerAction):
         with self._launcher(SCENARIO, series, cluster, children, {}, task_vars) as launcher:
             if has_leftovers:
                 launcher.remove_left_nodes({})
-            part_namespaces.remove_folders(cluster, series.folder)
             Driver(
                 series,
                 {},
@@ -297,6 +296,7 @@ class ActionModule(ControllerAction):
         ):
             if cluster["resume"]:
                 self._refuse_if_in_use(cluster, task_vars)
+            _remove_abandoned(cluster)
             own_cluster = series.kind != "repeat" or disposable
             jobs, logs = children.jobs if children else None, display_path(series.folder / "logs")
             farewell = f"interrupted. The cleanup is still running, and writes to {logs}"
@@ -351,6 +351,14 @@ def _parse_options(options: dict[str, object], extra_vars: dict[str, object]) ->
         programs=programs,
         checksums={program.option: program.identity() for program in programs.values()},
     )
+
+
+def _remove_abandoned(cluster: Settings) -> None:
+    """Remove what killed playbooks left, because a resumed part gets its old folder. Raises ResultsError."""
+    try:
+        abandoned.remove_all(abandoned.home(cluster))
+    except abandoned.RemovalError as error:
+        raise ResultsError(str(error)) from error
 
 
 def _refuse_single_binary(extra_vars: dict[str, object]) -> None:

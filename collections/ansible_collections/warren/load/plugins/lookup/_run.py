@@ -15,6 +15,7 @@ options:
     required: true
 """
 
+import multiprocessing
 import typing as t
 from collections.abc import Callable
 
@@ -45,13 +46,20 @@ def _hosts_to_survey(run: Run) -> list[str]:
     return run.state.hosts_to_survey
 
 
+def _hosts_to_replace(run: Run) -> list[str]:
+    """These are the `hosts` of the first play that changes nodes, so Ansible's main process calls this just before."""
+    if not multiprocessing.parent_process():
+        interruption.note_nodes_starting(run)
+    return survey.hosts_to_replace(run)
+
+
 _runs = TaskCache[Run]()
 VALUES: dict[str, Callable[[Run], object]] = {
     # Lookups that return the hosts for the `load` role's plays and loops.
     "hosts_in_use": lambda run: run.variables.hosts_in_use(),
     "generators_to_prepare": lambda run: run.state.generators_to_prepare,
     "hosts_to_survey": _hosts_to_survey,
-    "hosts_to_replace": survey.hosts_to_replace,
+    "hosts_to_replace": _hosts_to_replace,
     "hosts_to_inspect": watch.hosts_to_inspect,
     "hosts_to_watch": watch.hosts_to_watch,
     "sampler_hosts": lambda run: run.sampler_hosts,

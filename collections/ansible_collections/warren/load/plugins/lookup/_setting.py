@@ -21,10 +21,13 @@ options:
     default: false
 """
 
+import functools
+
 from ansible.plugins.lookup import LookupBase
 
 from ..plugin_utils.ansible_glue.variables import Variables
 from ..plugin_utils.settings import evaluation
+from ..plugin_utils.settings.clean_ups import CleanUp
 from ..plugin_utils.settings.declarations import PREFIX, SETTINGS
 
 
@@ -32,6 +35,12 @@ class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[object]:
         scope = variables or {}
         values, names = evaluation.Values.of(scope), [PREFIX + term for term in terms]
-        found = [values.get(name, scope, self._templar.template) if name in scope else None for name in names]
+        clean_up = CleanUp.of(scope, self._templar.template)
+
+        def find(name: str) -> object:
+            read = functools.partial(values.get, name, scope, self._templar.template)
+            return read() if name in scope and (not clean_up or clean_up.sees(name, read)) else None
+
+        found = map(find, names)
         unset = [SETTINGS[term].default if kwargs.get("or_default") else "" for term in terms]
         return [default if value in (None, "") else value for value, default in zip(found, unset, strict=True)]

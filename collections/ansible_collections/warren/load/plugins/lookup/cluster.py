@@ -43,7 +43,7 @@ from ..plugin_utils.ansible_glue.ansible_compat import raw_host_vars
 from ..plugin_utils.ansible_glue.task_cache import TaskCache
 from ..plugin_utils.ansible_glue.variables import Variables, magic_variables
 from ..plugin_utils.results import sudo_owner
-from ..plugin_utils.run import cluster_lookup
+from ..plugin_utils.run import abandoned, cluster_lookup
 from ..plugin_utils.settings import sudo_state
 from ..plugin_utils.settings.model import Settings
 
@@ -59,6 +59,7 @@ class LookupModule(LookupBase):
     def _derive(self, variables: Variables) -> Settings:
         if multiprocessing.parent_process() is None:
             self._hold_state_folder(variables)
+            abandoned.record_playbook()
         return cluster_lookup.derive(variables, self._templar, self._loader)
 
     def _hold_state_folder(self, variables: Variables) -> None:

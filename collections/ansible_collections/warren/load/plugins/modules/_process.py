@@ -433,6 +433,7 @@ def main() -> None:
         module.fail_json(
             msg=error.with_last_words(),
             **({"_needs_root": True} if isinstance(error, supervision.NeedsRootError) else {}),
+            **({"_full_disk": True} if error.full_disk else {}),
             log_tail=error.log_tail,
             returncode=error.returncode,
             _crash=error.crash,

@@ -113,9 +113,11 @@ def release_lock(params: dict[str, t.Any], check_mode: bool) -> _Result:
     Raises Locked if no run id is given and the lock is still in use.
     """
     now, run_id = locks.uptime(), params["run_id"]
+    # List them first, because a comparison may begin as soon as the lock is free.
+    rounds = locks.round_folders(params["runs_dir"]) if run_id is None and params["runs_dir"] else []
     released = locks.release(params["path"], run_id, now, params["runs_dir"], params["dead"], dry_run=check_mode)
     if check_mode:
-        return {"changed": released is not None, "note": ""}
+        return {"changed": released is not None or bool(rounds), "note": ""}
     notes = [f"The lock of run {released[0].run_id} was removed: {released[1]}."] if released and run_id is None else []
     stopped_runs = (
         locks.stop_abandoned_runs(params["runs_dir"], ENGINE_STOP_TIMEOUT)
@@ -123,7 +125,9 @@ def release_lock(params: dict[str, t.Any], check_mode: bool) -> _Result:
         else []
     )
     notes += [f"The engine of run {run} was stopped." for run in stopped_runs]
-    return {"changed": released is not None or bool(stopped_runs), "note": " ".join(notes)}
+    for folder in rounds:
+        state_folder.remove(folder)
+    return {"changed": released is not None or bool(stopped_runs or rounds), "note": " ".join(notes)}
 
 
 def main() -> None:

@@ -15,19 +15,14 @@ import sys
 import tempfile
 from pathlib import Path
 
-from ...module_utils.api.known_defects import DEFECTS
+from ansible import constants
+
 from ...module_utils.generator.side_by_side import namespaces
 from ...module_utils.node.inspection import host
-from ...module_utils.node.netns import netns_hosts
-from ...module_utils.node.netns.model import NetnsError
-from ...module_utils.node.state import state_folder
 from ..paths import COLLECTION
-from ..results.results_error import ResultsError
 from ..series import launch
 from ..series.children import Children
-from ..settings.cluster import sandbox_network
 from ..settings.model import Settings
-from . import parts
 
 MIN_FREE_MB = 2000  # for six playbooks with their clusters
 
@@ -53,30 +48,17 @@ def _can_read_settings(cluster: Settings, children: Children) -> bool:
 
     A vault password, an inventory or a lookup may need the network.
     """
-    with tempfile.TemporaryDirectory(prefix="warren-load-") as folder:
+    with tempfile.TemporaryDirectory(dir=constants.DEFAULT_LOCAL_TMP) as folder:
         variables = {"warren_load_results_dir": folder, "settings_playbook": "qualify"}
         job = children.jobs.job("warren.load._settings", variables, Path(folder, "log"))
         with launch.Supervisors[str]() as supervisors:
-            supervisors.start("trial", job, isolation=launch.Isolation(_environment(cluster), Path(folder)))
+            supervisors.start("trial", job, isolation=launch.Isolation(_environment(cluster), Path(folder, "sandbox")))
             return supervisors.wait(lambda _key, _line: None)[1] == 0
 
 
 def isolation(cluster: Settings, series_folder: Path, part: str) -> launch.Isolation:
     """Return the namespaces' environment, and the state folder of the part's own sandbox."""
     return launch.Isolation(_environment(cluster), _folder(cluster, series_folder, part))
-
-
-def remove_folders(cluster: Settings, series_folder: Path) -> None:
-    """Remove the state folders of the parts whose supervisors were killed. Raises ResultsError."""
-    try:
-        for part in (*parts.NAMES, *DEFECTS):
-            folder = str(_folder(cluster, series_folder, part))
-            # The files and control groups of hosts with real containers lie elsewhere.
-            if part in (parts.HYBRID, *DEFECTS) and os.path.isdir(folder):
-                netns_hosts.down(cluster["_network"]["directory"], sandbox_network.name_for(folder), folder)
-            state_folder.remove(folder)
-    except (NetnsError, state_folder.StateFolderError, OSError) as error:
-        raise ResultsError(f"The state of an interrupted part cannot be removed: {error}") from error
 
 
 def _folder(cluster: Settings, series_folder: Path, part: str) -> Path:
@@ -86,4 +68,6 @@ def _folder(cluster: Settings, series_folder: Path, part: str) -> Path:
 
 def _environment(cluster: Settings) -> dict[str, str]:
     paths = (cluster["state_dir"], cluster["results_dir"], cluster["binary"], tempfile.gettempdir())
-    return namespaces.environment([sys.executable, os.__file__, *sys.path, COLLECTION, *paths])
+    return namespaces.environment(
+        [sys.executable, os.__file__, *sys.path, COLLECTION, constants.DEFAULT_LOCAL_TMP, *paths]
+    )

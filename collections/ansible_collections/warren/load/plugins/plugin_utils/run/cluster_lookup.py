@@ -12,7 +12,7 @@ import os
 import typing as t
 from collections.abc import Mapping
 
-from ansible.errors import AnsibleValueOmittedError
+from ansible.errors import AnsibleError, AnsibleValueOmittedError
 from ansible.template import Templar
 
 from ...module_utils.node.faults.fault_kinds import POWER_LOSS
@@ -27,6 +27,7 @@ from ..deploy import libraries
 from ..paths import caller_folder, results_home
 from ..plan import fault_steps, scenario_files
 from ..settings import cluster_facts, evaluation
+from ..settings.clean_ups import CleanUp
 from ..settings.cluster import former_state, sandbox_network
 from ..settings.cluster.inventory import SANDBOX_RANGE, Surroundings
 from ..settings.declarations import PREFIX, SHORT_NAMES
@@ -52,7 +53,7 @@ CONSTANT_VARIABLES = (
 )
 # Variables that are registered once by a task and never change afterwards.
 REGISTERED_ONCE = ("cluster_login",)
-_settled_cache: dict[str, dict[str, object]] = {}
+_settled_cache: dict[tuple[str, CleanUp | None], dict[str, object]] = {}
 _found_once_cache: dict[tuple[str, str], object] = {}
 IGNORE_RUNNING = "_load_ignore_running"  # a variable: derive the settings as if no sandbox were running
 
@@ -90,12 +91,17 @@ def unsafe_directory_error(directory: str) -> str:
 class HostVariables(Mapping[str, Variables]):
     """A view of ``hostvars`` that caches the variables that cannot change."""
 
-    def __init__(self, host_vars: Mapping[str, Variables], evaluated: evaluation.Values | None = None) -> None:
-        self._host_vars = host_vars
+    def __init__(
+        self,
+        host_vars: Mapping[str, Variables],
+        evaluated: evaluation.Values | None = None,
+        clean_up: CleanUp | None = None,
+    ) -> None:
+        self._host_vars, self._clean_up = host_vars, clean_up
         self._evaluated = evaluated or evaluation.Values({})
 
     def __getitem__(self, host: str) -> Variables:
-        return OneHost(host, self._host_vars, self._evaluated) if host in self._host_vars else {}
+        return OneHost(host, self._host_vars, self._evaluated, self._clean_up) if host in self._host_vars else {}
 
     def __iter__(self) -> t.Iterator[str]:
         return iter(self._host_vars)
@@ -107,8 +113,10 @@ class HostVariables(Mapping[str, Variables]):
 class OneHost(Mapping[str, object]):
     """One host's variables. Those that cannot change during a playbook are fetched only once."""
 
-    def __init__(self, host: str, host_vars: Mapping[str, Variables], evaluated: evaluation.Values) -> None:
-        self._host = host
+    def __init__(
+        self, host: str, host_vars: Mapping[str, Variables], evaluated: evaluation.Values, clean_up: CleanUp | None
+    ) -> None:
+        self._host, self._clean_up = host, clean_up
         self._host_vars = host_vars
         self._evaluated = evaluated
 
@@ -119,19 +127,22 @@ class OneHost(Mapping[str, object]):
             return _found_once_cache[self._host, name]
         if name not in CONSTANT_VARIABLES:
             return self._read([name])[name]
-        if self._host not in _settled_cache:
-            _settled_cache[self._host] = self._read(CONSTANT_VARIABLES)
-        return _settled_cache[self._host][name]
+        if (key := (self._host, self._clean_up)) not in _settled_cache:
+            _settled_cache[key] = self._read(CONSTANT_VARIABLES)
+        return _settled_cache[key][name]
 
     def _read(self, names: t.Iterable[str]) -> dict[str, object]:
         """Return the values of those of the variables that the host has, and does not omit."""
         raw, template = raw_host_vars(self._host_vars, self._host)
         values = {}
         for name in (name for name in names if name in raw):
-            with contextlib.suppress(AnsibleValueOmittedError):
-                values[name] = (
-                    self._evaluated.get(name, raw, template) if name.startswith(PREFIX) else template(raw[name])
-                )
+            read = functools.partial(self._evaluated.get, name, raw, template)
+            # In a clean-up, the check of the settings reports a template that fails, or else the host's login does.
+            with contextlib.suppress(AnsibleError if self._clean_up else AnsibleValueOmittedError):
+                if not name.startswith(PREFIX):
+                    values[name] = template(raw[name])
+                elif not self._clean_up or self._clean_up.sees(name, read):
+                    values[name] = read()
         return values
 
     def __iter__(self) -> t.Iterator[str]:
@@ -159,7 +170,8 @@ def derive(
     host = magic_variables(variables).get("inventory_hostname", "localhost")
     host_vars = magic_variables(variables).get("hostvars") or {}  # undefined during a syntax check
     _forget_changed_hosts(len(magic_variables(variables)["groups"]["all"]))
-    defaults, errors, cuts_power = _scenario_settings(variables, templar, loader)
+    clean_up = CleanUp.of(variables, templar.template)
+    defaults, errors, cuts_power = ({}, [], False) if clean_up else _scenario_settings(variables, templar, loader)
     public = public_variables(
         templar, loader, variables, {name: default[0] for name, default in defaults.items()}, changes
     )
@@ -171,7 +183,7 @@ def derive(
         local=connections.plugin_of(variables, templar.template) == connections.LOCAL
         or host not in magic_variables(variables)["groups"]["all"],
         groups=magic_variables(variables)["groups"],
-        host_vars=HostVariables(host_vars, evaluation.Values.of(variables)),
+        host_vars=HostVariables(host_vars, evaluation.Values.of(variables), clean_up),
         environment=os.environ,
         playbook_python=magic_variables(variables)["ansible_playbook_python"],
         requirements=libraries.for_generators(),
@@ -183,6 +195,7 @@ def derive(
         hybrid=scenario_path == str(scenario_files.HYBRID_PART),
         reproduces=scenario_files.defect_of(scenario_path),
         plans_load="services" in USED.get(templar.template(variables.get("settings_playbook", "")), ALL),
+        cleans_up=clean_up is not None,
         folder=caller_folder(),
         running=running_nodes,
         network=sandbox_network.read,

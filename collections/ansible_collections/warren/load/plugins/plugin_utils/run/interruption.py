@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""After Ctrl-C, say what keeps running, or clean up.
+"""If a playbook ends early, as after Ctrl-C, say what keeps running, or clean up.
 
 Ansible runs no task after Ctrl-C. The load stays, so that the run can be resumed. In a cluster with other services it
 would take their resources, so there ansible-playbook runs cleanup.yml before it exits.
@@ -31,6 +31,7 @@ from ..settings.follow_up import advise, follow_up
 from .run import Run
 from .state import RunState
 
+_NODES_FILE = "_WARREN_LOAD_NODES_FILE"  # the environment variable with the file that series/supervisor.py looks for
 _NODES_STAY = "The cluster's nodes keep running. To stop them, run"
 
 
@@ -41,9 +42,27 @@ class _CtrlC:
         self._state, self._handler = state, handler
 
     def __call__(self, number: int, frame: FrameType | None) -> None:
-        atexit.unregister(_say_what_is_left)
-        atexit.register(_say_what_is_left, self._state)
+        speak_at_exit(self._state)
         self._handler(number, frame)
+
+
+def speak_at_exit(state: RunState) -> None:
+    """Say what is left if the playbook ends before its last stage. Only ansible-playbook itself runs the hook."""
+    atexit.unregister(_say_what_is_left)
+    atexit.register(_say_what_is_left, state)
+
+
+def note_nodes_starting(run: Run) -> None:
+    """From now on, a playbook that ends early says what it leaves, and a series cleans up after it."""
+    speak_at_exit(run.state)
+    if run.state.id and (path := os.environ.get(_NODES_FILE)):
+        with contextlib.suppress(OSError):
+            Path(path).touch()
+
+
+def note_nodes_stopped() -> None:
+    if path := os.environ.get(_NODES_FILE):
+        Path(path).unlink(missing_ok=True)
 
 
 def note_run(run: Run) -> None:

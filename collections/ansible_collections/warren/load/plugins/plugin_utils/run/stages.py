@@ -16,7 +16,16 @@ from . import abort
 from .begin import check, prepare, survey
 from .end import cleanup, conclude, log_keeping
 from .load import capture_requests, faults, generators, kills, own_commands, reconnects, steps, unstartable, watch
-from .nodes import container_trial, firewalls, manager_namespaces, node_starts, sandbox_hosts, start_blame, worker_hosts
+from .nodes import (
+    container_trial,
+    firewalls,
+    leftovers,
+    manager_namespaces,
+    node_starts,
+    sandbox_hosts,
+    start_blame,
+    worker_hosts,
+)
 from .reserve import NO_SPACE
 from .run import Run
 from .stage_host import StageError, StageHost
@@ -115,6 +124,7 @@ RUN_STAGES: dict[str, Callable[[Run, StageHost], Result | None]] = {
     "choose_workers": worker_hosts.choose,
     "record_missing_worker": worker_hosts.record_missing,
     "count_workers": worker_hosts.count,
+    "confirm_cluster": leftovers.confirm_cluster,
     "prepare_generator": generators.prepare_generator,
     "inspect": inspect,
     "prepare": prepare.prepare,
@@ -131,6 +141,7 @@ RUN_STAGES: dict[str, Callable[[Run, StageHost], Result | None]] = {
     "remove_manager_namespaces": manager_namespaces.remove,
     "finish": conclude.finish,
     "record_error": record_error,
+    "remove_abandoned": leftovers.remove_abandoned,
     "find_nodes": watch.find_nodes,
     "stop_watching": watch.stop_watching,
 }
@@ -166,14 +177,15 @@ HOST_STAGES: dict[str, Callable[[Run, StageHost, str], None]] = {
 # No rescue section catches a failure of these stages, so Ansible would skip the cleanup and leave the nodes running.
 UNRESCUED = (
     *("record_error", "join_step", "close_lane", "wait_for_lanes", "record_dropped_hosts", "share"),
-    *("collect", "decide_on_restore"),
+    *("inspect", "watch", "collect", "decide_on_restore"),
 )
+AFTER_FAILED_START = ("record_failed_start", "record_missing_worker")
 ON_FAULT_TARGET = ("inject_fault", "keep_fault")
 
 
 def run_stage(stage: str, run: Run, host: StageHost, name: str = "") -> Result:
     """Run the named stage, and return the result for its Ansible task. Raises StageError."""
-    if stage in (*STEP_STAGES, "end_steps", "collect", "conclude"):
+    if stage in (*STEP_STAGES, *AFTER_FAILED_START, "inspect", "end_steps", "collect", "conclude"):
         abort.is_aborted(run)  # on a full disk, this makes room for the stage
     try:
         return _dispatch(stage, run, host, name)

@@ -129,6 +129,7 @@ class FailedStart(t.TypedDict):
     symptom: Symptom | None
     code: int | None
     log: list[str]
+    full_disk: t.NotRequired[bool]  # of a node that was not ready in time
 
 
 class Trial(t.TypedDict):
@@ -240,6 +241,10 @@ class StoredValue[T]:
     def __set__(self, state: RunState, value: T) -> None:
         FileMapping[T](state.folder / self._lifetime, state.reserve)[self._name] = value
 
+    def __delete__(self, state: RunState) -> None:
+        """Return to the default, which needs no disk space."""
+        FileMapping[T](state.folder / self._lifetime).pop(self._name, None)
+
 
 class RunState:
     """The state of the playbook's current run. Every access reads or writes the files."""
@@ -253,7 +258,7 @@ class RunState:
     replaces_kept = StoredValue(Lifetime.CHECK, False)  # whether the new cluster outlives the run, as the old one did
     kept_workers = StoredValue[list[str]](Lifetime.CHECK, [])  # the hosts whose worker needs no start
     manager_log = StoredValue[list[str]](Lifetime.CHECK, [])  # the end of the first manager's log, after a failed start
-    left_running = StoredValue(Lifetime.CHECK, "")  # what to tell the user after Ctrl-C
+    left_running = StoredValue(Lifetime.CHECK, "")  # what to tell the user if the playbook ends early
     manager_starts = StoredValue[dict[str, int]](Lifetime.CHECK, {})
 
     id = StoredValue(Lifetime.RUN, "")

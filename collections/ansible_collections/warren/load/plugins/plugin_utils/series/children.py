@@ -17,7 +17,7 @@ from ..ansible_glue.ansible_compat import DataLoader, load_extra_vars
 from ..ansible_glue.variables import Variables
 from ..results.model import Results
 from ..results.results_error import ResultsError
-from ..run import cluster_lookup
+from ..run import abandoned, cluster_lookup
 from ..run.begin import recorded
 from ..settings.declarations import PREFIX, setting_of
 from ..settings.model import Settings
@@ -57,7 +57,9 @@ class Children:
         variables = launch.streamed_variables(context.CLIARGS, {**typed, **inherited.state.extra_vars})
         if cluster["resume"]:  # a run must not take the `resume` of its series for its own
             variables |= dict.fromkeys({"warren_load_resume", *typed.keys() & {"resume"}}, "")
-        self.jobs = launch.JobTemplate(arguments, variables, inherited)
+        self.jobs = launch.JobTemplate(
+            arguments, variables, inherited, abandoned.home(cluster), cluster["netns_directory"]
+        )
         self._groups = {name: group.hosts for name, group in inherited.state.groups.items()}
         self._outranking_settings = set(map(setting_of, [*typed, *play_vars]))
 

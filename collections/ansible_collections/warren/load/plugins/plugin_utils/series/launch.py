@@ -20,11 +20,13 @@ from pathlib import Path
 from ansible import constants
 
 from ...module_utils.generator.side_by_side import namespaces
+from ...module_utils.node.state import state_folder
 from ..ansible_glue import bytecode
 from ..ansible_glue.command_line import FROM_PARENT, TAG_OPTIONS, for_child, options_of, playbook_folders
 from ..display.wording import display_path
 from ..paths import COLLECTION
 from ..results.results_error import ResultsError
+from ..run import abandoned
 from . import inheritance, supervisor
 from .display import SeriesDisplay
 from .driver import RunSpec, SeriesProgress
@@ -107,6 +109,7 @@ class Isolation(t.NamedTuple):
 class _Supervisor(t.NamedTuple):
     process: subprocess.Popen[bytes]
     unfinished_line: bytearray
+    record: Path | None
 
 
 class Supervisors[Key](contextlib.ExitStack):
@@ -128,6 +131,9 @@ class Supervisors[Key](contextlib.ExitStack):
         prefix, environment = (namespaces.UNSHARE, isolation.environment) if isolation else ([], os.environ)
         if isolation:
             job = job | {"disposable_folder": str(isolation.folder)}
+        if record := _record(job):
+            job = job | {"record": str(record.path), "lock": record.lock, "temporary": record.temporary}
+            keep_open_fds = [*keep_open_fds, record.lock]
         process = subprocess.Popen(  # pylint: disable=consider-using-with
             [*prefix, sys.executable, "-P", supervisor.__file__],
             stdin=subprocess.PIPE,
@@ -143,7 +149,9 @@ class Supervisors[Key](contextlib.ExitStack):
             pass_fds=keep_open_fds,
             start_new_session=True,
         )
-        self._running[key] = _Supervisor(process, bytearray())
+        if record:
+            os.close(record.lock)
+        self._running[key] = _Supervisor(process, bytearray(), record.path if record else None)
         self.enter_context(t.cast("t.IO[bytes]", process.stdout))
         lease = self.enter_context(t.cast("t.IO[bytes]", process.stdin))
         lease.write(json.dumps(job).encode() + b"\n")
@@ -158,7 +166,7 @@ class Supervisors[Key](contextlib.ExitStack):
         while True:
             readable = select.select(list(outputs), [], [], 1)[0]
             for output, key in outputs.items():
-                process, unfinished_line = self._running[key]
+                process, unfinished_line, record = self._running[key]
                 if output not in readable:
                     on_output(key, "")
                 elif chunk := os.read(output.fileno(), 65536):
@@ -169,7 +177,21 @@ class Supervisors[Key](contextlib.ExitStack):
                     del self._running[key]
                     output.close()
                     t.cast("t.IO[bytes]", process.stdin).close()
-                    return key, process.wait()
+                    code = process.wait()
+                    if record:
+                        with contextlib.suppress(*abandoned.ERRORS):  # cleanup.yml tries again, and reports it
+                            abandoned.remove(record)
+                    return key, code
+
+
+def _record(job: supervisor.PlaybookJob) -> abandoned.JobRecord | None:
+    """Record what a job will create, for a cleanup after it was killed. Raises ResultsError."""
+    if "state_dir" not in job:
+        return None
+    try:
+        return abandoned.record_job(job["state_dir"], job.get("disposable_folder", ""), job["networks_dir"])
+    except (state_folder.StateFolderError, OSError) as error:
+        raise ResultsError(state_folder.write_error_message("A run's record", job["state_dir"], error)) from error
 
 
 class JobTemplate(t.NamedTuple):
@@ -178,6 +200,8 @@ class JobTemplate(t.NamedTuple):
     arguments: list[str]
     variables: dict[str, object]
     inheritance: inheritance.Inheritance
+    state_dir: str
+    networks_dir: str
 
     def job(
         self, playbook: str, variables: Mapping[str, object], log: Path, *, own_cluster: bool = False
@@ -188,6 +212,8 @@ class JobTemplate(t.NamedTuple):
             inheritance=self.inheritance.encoded({**self.variables, **variables}),
             log=str(log),
             own_cluster=own_cluster,
+            state_dir=self.state_dir,
+            networks_dir=self.networks_dir,
             collections=[*(str(folder / "collections") for folder in playbook_folders()), *constants.COLLECTIONS_PATHS],
         )
 

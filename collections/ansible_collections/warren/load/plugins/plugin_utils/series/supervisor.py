@@ -7,7 +7,8 @@
 The program imports nothing from the collection.
 
 It reads a job from stdin as one line of JSON, and copies the playbook's output to the job's log and to stdout. EOF on
-stdin means that the controller has died. The program then kills the playbook and runs cleanup.yml.
+stdin means that the controller has died. The program then kills the playbook and runs cleanup.yml. It also runs that
+if the playbook has not stopped its nodes.
 """
 
 from __future__ import annotations
@@ -31,6 +32,7 @@ _POLL_SECONDS = 0.2
 _MAX_TMPDIR_BYTES = 64  # Ansible creates a Unix socket below TMPDIR, and its whole path may have only 103
 PIPE_VARIABLE = "_WARREN_LOAD_INHERITANCE"  # the environment variable with the pipe that inheritance.py reads
 RUN_ID_FILE = "_WARREN_LOAD_RUN_ID_FILE"  # the environment variable that run/begin/planning.py reads
+NODES_FILE = "_WARREN_LOAD_NODES_FILE"  # the same for run/interruption.py, whose file exists while nodes may run
 
 
 class PlaybookJob(t.TypedDict):
@@ -43,6 +45,11 @@ class PlaybookJob(t.TypedDict):
     own_cluster: bool  # whether the run starts its own cluster, which must be removed after an interruption
     collections: list[str]
     disposable_folder: t.NotRequired[str]  # the state folder of a sandbox that exists only for this job
+    state_dir: t.NotRequired[str]  # where the launcher records the job, see run/abandoned.py
+    networks_dir: t.NotRequired[str]
+    record: t.NotRequired[str]  # that record's file
+    lock: t.NotRequired[int]  # the descriptor that locks it
+    temporary: t.NotRequired[str]  # the temporary folder that it lists
 
 
 def main() -> int:
@@ -56,16 +63,19 @@ def main() -> int:
                 with contextlib.suppress(OSError):  # continue even if the disk is full or the controller has died
                     os.write(descriptor, f"{line}\n".encode("utf-8", "replace"))
 
-        code = _play(job["playbook"], job, relay, lambda: bool(select.select([sys.stdin], [], [], 0)[0]))
+        code = last_code = _play(job["playbook"], job, relay, lambda: bool(select.select([sys.stdin], [], [], 0)[0]))
         run_id = ""
         with contextlib.suppress(OSError):
             run_id = id_file.read_text(encoding="utf-8")
             id_file.unlink()
-        if code not in _NORMAL_EXIT_CODES and (run_id or job["own_cluster"]):
+        is_unfinished = code not in _NORMAL_EXIT_CODES or os.path.exists(os.environ[NODES_FILE])
+        if is_unfinished and (run_id or job["own_cluster"]):
             job["arguments"] = [*job["arguments"], f"-eload_only_run={run_id}"]
-            _play(CLEANUP, job, relay, lambda: False)
+            last_code = _play(CLEANUP, job, relay, lambda: False)
     if "disposable_folder" in job:
         shutil.rmtree(job["disposable_folder"], ignore_errors=True)
+    if "record" in job and not last_code:
+        Path(job["record"]).unlink(missing_ok=True)
     return code
 
 
@@ -75,13 +85,19 @@ def _private_folder(job: PlaybookJob) -> t.Iterator[None]:
 
     Its folder also gets Ansible's temporary files, which a killed playbook would leave with decrypted values.
     """
-    with tempfile.TemporaryDirectory(prefix="warren-load-", ignore_cleanup_errors=True) as folder:
-        os.environ["ANSIBLE_LOCAL_TEMP"] = folder
+    if folder := job.get("temporary", ""):
+        os.mkdir(folder, 0o700)
+    else:
+        folder = tempfile.mkdtemp(prefix="warren-load-")
+    try:
+        os.environ["ANSIBLE_LOCAL_TEMP"], os.environ[NODES_FILE] = folder, os.path.join(folder, "nodes")
         if len(os.fsencode(folder)) <= _MAX_TMPDIR_BYTES:
             os.environ["TMPDIR"] = folder
         if "inheritance" in job:
             os.environ[PIPE_VARIABLE] = str(_serve(Path(folder, "inheritance"), job["inheritance"]))
         yield
+    finally:
+        shutil.rmtree(folder, ignore_errors=True)
 
 
 def _serve(pipe: Path, text: str) -> Path:
@@ -113,6 +129,7 @@ def _play(playbook: str, job: PlaybookJob, relay: t.Callable[[str], None], cance
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         env={**os.environ, "NO_COLOR": "1", "ANSIBLE_FORCE_COLOR": "0", "TERM": "dumb"},
+        pass_fds=[job["lock"]] if "lock" in job else [],  # the playbook may outlive this program
         start_new_session=True,
     ) as process:
         output, unfinished_line = t.cast("t.IO[bytes]", process.stdout).fileno(), b""

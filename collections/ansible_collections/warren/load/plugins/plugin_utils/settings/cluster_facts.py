@@ -207,6 +207,7 @@ def _folders(cluster: ClusterTopology) -> PathSettings:
             f"warren_load_wheels is {wheels}, which is not a folder on the controller: give a folder of "
             "wheels, or leave it out."
         )
+        wheels = ""
     return {
         "wheels": wheels,
         "image_archive": path_setting(public, surroundings, "image_archive")

@@ -27,6 +27,7 @@ class SettingsProblem(t.NamedTuple):
     text: str
     fatal: bool = False
     needless: tuple[str, ...] = ()  # the variables of -e without which the problem is gone
+    setting: str = ""  # the setting that was given a wrong value, or misspelt with its prefix
 
 
 def wrong_prefixes(variables: Iterable[str], used_settings: Collection[str]) -> Iterator[SettingsProblem]:
@@ -37,7 +38,7 @@ def wrong_prefixes(variables: Iterable[str], used_settings: Collection[str]) -> 
             close_prefix = closest("".join(words[:prefix_length]), ["warrenload"], 0.88)
             if close_prefix and (name := closest("_".join(words[prefix_length:]), SETTINGS, 0.8)):
                 hint = name_hint("_".join(words[prefix_length:]))
-                yield SettingsProblem(f"There is no variable {variable}: {hint}", name in used_settings)
+                yield SettingsProblem(f"There is no variable {variable}: {hint}", name in used_settings, setting=name)
                 break
 
 
@@ -126,13 +127,15 @@ def dropped_words(options: Iterable[str]) -> Iterator[SettingsProblem]:
                     for name in (first_part, *filter(_names_setting, other_parts))
                 )
                 options_meant = " ".join(f"-e {name}=VALUE" for name in names)
-                yield SettingsProblem(f"-e {first_part} sets nothing: write {options_meant}, without spaces.", True)
+                text = f"-e {first_part} sets nothing: write {options_meant}, without spaces."
+                yield SettingsProblem(text, True, setting=setting_of(first_part))
             elif re.fullmatch(r".+\.(ya?ml|json)", word):
                 yield SettingsProblem(f"-e {word} sets nothing: to read that file, write -e @{word}.", True)
         for variable, (value, *dropped) in values.items():
             if dropped and setting_of(variable):
                 remedy = _remedy_for_space(variable, value, dropped)
-                yield SettingsProblem(f"-e ends the value of {variable} at a space: {remedy}.", True)
+                text = f"-e ends the value of {variable} at a space: {remedy}."
+                yield SettingsProblem(text, True, setting=setting_of(variable))
 
 
 def _names_setting(word: str) -> bool:

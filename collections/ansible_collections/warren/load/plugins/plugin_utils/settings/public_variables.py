@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import functools
 import typing as t
 
 from ansible import constants
@@ -16,6 +17,7 @@ from ...module_utils.text import untrusted
 from ..ansible_glue.ansible_compat import DataLoader, load_extra_vars, unless_omitted
 from ..ansible_glue.variables import Variables
 from . import evaluation
+from .clean_ups import CleanUp
 from .declarations import AB_ARGUMENTS, LATENCY_PLAN, PREFIX, SHORT_NAMES, VARIABLES
 from .values import EMPTY, Public
 
@@ -50,7 +52,12 @@ def public_variables(
     extra_vars = typed_variables(loader, variables)
     user_values, template_errors = {}, []
     evaluated = evaluation.Values.of(variables)
-    for name in evaluation.setting_names(variables, extra_vars):
+    names = evaluation.setting_names(variables, extra_vars)
+    if clean_up := CleanUp.of(variables, templar.template):
+        read = functools.partial(evaluated.get, scope=variables, template=templar.template)
+        names = [name for name in names if clean_up.sees(name, functools.partial(read, name))]
+        extra_vars = {name: extra_vars[name] for name in names if name in extra_vars}
+    for name in names:
         try:
             user_values[name] = evaluated.get(name, variables, templar.template)
         except AnsibleError as error:

@@ -43,7 +43,7 @@ USED: dict[str, Collection[str]] = {
     - in_sections("Faults", "Capacity search", "Soak and leak detection")
     - {"scenario_file", "scale_to"},
     "cluster-up": CLUSTER | {"image_archive", "fault_target", "memory_profile_rate"},
-    "cluster-down": CLUSTER | {"image_archive", "fault_target"},
+    "cluster-down": CLUSTER,
     "cluster-status": CLUSTER - {"wipe"},
     "diagnose": CLUSTER - {"wipe"} | {"services_file"},  # to mask its values
     "cleanup": CLUSTER - {"wipe"} | {"cleanup_deadline", "orphans"},

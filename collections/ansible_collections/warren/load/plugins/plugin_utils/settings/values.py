@@ -11,7 +11,7 @@ import typing as t
 
 from ...module_utils.text.spelling import correction
 from ..ansible_glue import shell
-from .declarations import ARGUMENTS, PREFIX, SETTINGS, SHORT_NAMES, as_text
+from .declarations import ARGUMENTS, PREFIX, SETTINGS, SHORT_NAMES, as_text, setting_of
 from .declared import BoolName, FloatName, IntName, ListName, OptionalFloatName, OptionalIntName, TextName
 
 EMPTY = (None, "", "None")
@@ -103,6 +103,13 @@ def truncated_text(value: object) -> str:
 def closest(name: str, names: t.Iterable[str], cutoff: float) -> str:
     """Return the entry of ``names`` that is most similar to ``name``, or "" if none is similar enough."""
     return next(iter(difflib.get_close_matches(name, names, 1, cutoff)), "")
+
+
+def meant_setting(variable: str) -> str:
+    """Return the setting that a variable sets, or that it misspells with its prefix, or else ""."""
+    if setting_of(variable) or not variable.startswith(PREFIX):
+        return setting_of(variable)
+    return correction(variable.removeprefix(PREFIX).lower(), SETTINGS, 0.7)
 
 
 def name_hint(name: str, names: t.Iterable[str] = SETTINGS.keys(), prefix: str = PREFIX) -> str:

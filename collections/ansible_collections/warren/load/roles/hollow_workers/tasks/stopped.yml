@@ -9,4 +9,5 @@
   register: hollow_workers_stop
   loop: >-
     {{ ((hollow_workers_cluster.workers_apart or [hollow_workers_cluster.fleet.name])
-        + hollow_workers_cluster.running | selectattr('labels.workers', 'defined') | map(attribute='node') | list) | unique }}
+        + hollow_workers_cluster.running | selectattr('labels.workers', 'defined') | map(attribute='node') | list
+        + hollow_workers_cluster.lost_nodes | difference(groups['managers'] | default([]))) | unique }}

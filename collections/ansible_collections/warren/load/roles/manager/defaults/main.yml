@@ -117,5 +117,7 @@ manager_process: "{{ manager_founded if (manager_founded | default({})).pid is d
 manager_started: >-
   {{ manager_process.started | default(false)
      or (manager_process.labels.run | default('') == 'yes' and hostvars[manager_cluster.generator].load_lock.note is defined) }}
+# Whether the connection was lost during the start, so that the manager may run.
+_manager_start_is_unknown: "{{ [manager_founded | default({}), manager_joined | default({})] | selectattr('unreached', 'defined') | list | length > 0 }}"
 # The manager is stopped only if its process has these labels.
 manager_stop_only: {}

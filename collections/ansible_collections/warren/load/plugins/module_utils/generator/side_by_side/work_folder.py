@@ -13,7 +13,7 @@ from pathlib import Path
 
 from ...node.state import lock, state_folder
 
-PREFIX = "rounds-"
+PREFIX = lock.ROUNDS_PREFIX
 
 
 def leave(work_dir: Path, lock_file: str) -> None:
@@ -24,9 +24,9 @@ def leave(work_dir: Path, lock_file: str) -> None:
 
 def remove_earlier(work_dir: Path) -> None:
     """Remove the folders of comparisons that were killed between two rounds. The caller must hold the lock."""
-    for folder in work_dir.parent.glob(f"{PREFIX}*"):
-        if folder != work_dir:
-            state_folder.remove(str(folder))
+    for folder in lock.round_folders(str(work_dir.parent)):
+        if folder != str(work_dir):
+            state_folder.remove(folder)
 
 
 def error_text(error: Exception) -> str:

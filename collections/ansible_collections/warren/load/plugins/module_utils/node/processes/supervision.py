@@ -52,6 +52,7 @@ class SupervisionError(Exception):
 
     crash: StartCrashRow | None = None
     timeout = ""  # if the program ran but did not get ready, a sentence that says only that
+    full_disk = False  # whether its disk was full at that time
 
     def __init__(self, message: str, log_tail: list[str] | None = None, returncode: int | None = None) -> None:
         super().__init__(message)
@@ -619,7 +620,10 @@ class _ReadyTimeout:
             return
         waited = f"{self.seconds:g} s{' of computing' if computing else ''}"
         missing = "it does not listen yet" if matched else f"its log does not show {program.ready_pattern!r}"
-        error = SupervisionError(f"{program.name} was not ready after {waited}: {missing}.", log_tail(program.log_file))
+        full_disk = state_folder.is_disk_full(os.path.dirname(program.log_file))
+        why = "its disk is full" if full_disk else missing
+        error = SupervisionError(f"{program.name} was not ready after {waited}: {why}.", log_tail(program.log_file))
+        error.full_disk = full_disk
         error.timeout = f"{program.name} was not ready after {waited}."
         raise error
 

@@ -24,6 +24,8 @@ from . import state_folder
 # The timeout is long because the lease is not renewed while the cluster starts up.
 LEASE_TIMEOUT = 600.0
 
+ROUNDS_PREFIX = "rounds-"  # of the run id under which a side-by-side comparison holds the lock
+
 LEASE_WATCH_SECONDS = 2.5  # seconds to watch a lease file; a live owner renews its lease within this time
 
 
@@ -226,6 +228,12 @@ def stop_abandoned_runs(runs_dir: str, timeout: float) -> list[str]:
     ):
         time.sleep(0.1)
     return list(dict.fromkeys(run_ids))
+
+
+def round_folders(runs_dir: str) -> list[str]:
+    """Return the folders of side-by-side comparisons. Each is needed only while its comparison holds the lock."""
+    names = sorted(os.listdir(runs_dir)) if state_folder.check(runs_dir) else []
+    return [os.path.join(runs_dir, name) for name in names if name.startswith(ROUNDS_PREFIX)]
 
 
 def _work_folders(run_folder: str) -> list[str]:

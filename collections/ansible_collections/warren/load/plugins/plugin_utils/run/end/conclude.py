@@ -18,10 +18,10 @@ from ....module_utils.text.units import truncate_list
 from ...display.bugs import BUGS, bug_message
 from ...phases import PHASES
 from ...results.model import Environment
-from .. import abort
+from .. import abort, interruption
 from ..begin.prepare import identity_of
 from ..load import lost_hosts
-from ..nodes import start_blame
+from ..nodes import leftovers, start_blame
 from ..run import Run
 from ..stage_host import StageError, StageHost, require_success
 from ..state import Result, Written
@@ -208,7 +208,12 @@ def finish(run: Run, host: StageHost) -> None:
     """Unlock the cluster, add what came after the results were written, and print the summary."""
     if run.check_mode:
         return
-    run.state.to_clean_up = run.state.left_running = ""
+    del run.state.to_clean_up, run.state.left_running
+    if not_stopped := leftovers.after_run(run):
+        for line in not_stopped.splitlines():
+            host.say(line)
+    else:
+        interruption.note_nodes_stopped()
     for error in _take_down_errors(run):
         run.fail("take-down", error)
     if "note" in run.variables.get("load_lock", {}):

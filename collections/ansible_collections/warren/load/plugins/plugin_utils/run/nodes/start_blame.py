@@ -23,6 +23,7 @@ from ...measure.processes import start_crashes
 from ...settings.cluster.addresses import MANAGER_ADDRESS_SETTINGS
 from ...settings.declarations import PREFIX, SETTINGS
 from ...settings.public_variables import public_variables
+from .. import abort
 from ..state import FailedStart, Result
 
 if t.TYPE_CHECKING:
@@ -65,6 +66,7 @@ def record(run: Run, result: Result, *, is_worker: bool = False) -> None:
             symptom=result.get("_symptom"),
             code=result.get("returncode"),
             log=result.get("log_tail", []),
+            full_disk=bool(result.get("_full_disk")),
         )
 
 
@@ -189,7 +191,7 @@ def _facts_of_run(run: Run) -> Fact:
     return blame.holding(
         {
             Fact.KNOWN_CRASH: state.failed_joins or any(crash.known for crash in crashes),
-            Fact.DISK_FULL: any(crash.full_disk for crash in crashes),
+            Fact.DISK_FULL: any(crash.full_disk for crash in crashes) or (settings["_embedded"] and abort.record(run)),
             Fact.WORKERS_PLANNED: settings["hollow_workers"] or settings["worker_hosts"] or settings["_hybrid"],
             Fact.DIALECT_SET: "dialect" in chosen,
             Fact.CONNECTION_SET: has_addresses or chosen.intersection(_TLS_SETTINGS),
@@ -211,6 +213,7 @@ def _facts_of_failure(run: Run, failure: FailedStart) -> Fact:
     runs_containers = failure["is_worker"] or run.settings["_hybrid"]
     return blame.holding(
         {
+            Fact.DISK_FULL: failure.get("full_disk"),
             Fact.HOLLOW_WORKER: node and not is_warren,
             Fact.ACROSS_HOSTS: not run.settings["_embedded"] and node not in run.settings["manager_hosts"][:1],
             Fact.KILLED: failure["code"] in _FOREIGN_EXITS,

@@ -52,6 +52,7 @@ def manager_addresses(
             public.errors.append(
                 f"warren_load_{name} of {host} is {truncated_text(configured)!r}: give {ADDRESS_FORM}."
             )
+            configured = None
         manager[name] = str(configured or default)
     return t.cast("ManagerConfig", manager)
 

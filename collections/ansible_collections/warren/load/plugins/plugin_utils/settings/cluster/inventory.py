@@ -53,6 +53,7 @@ class Surroundings:
     reproduces: str = ""  # the id of the known defect whose reproducer the scenario is
     found_hollow: tuple[str, ...] = ()  # the hosts on which a run has found a hollow worker running
     plans_load: bool = True  # false for a playbook that only starts, inspects or removes things
+    cleans_up: bool = False  # whether the playbook only removes things, and so starts no program
     folder: str = "/"  # where the playbook was started
     running: t.Callable[[str], list[RunningNode]] = lambda directory: []
     lost: t.Callable[[str], list[str]] = lambda directory: []

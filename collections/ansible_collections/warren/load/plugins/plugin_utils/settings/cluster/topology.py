@@ -206,7 +206,10 @@ class ClusterTopology:
         if configured := self.public.get("binary"):
             return "" if configured == SIMULATOR else configured
         recorded_paths = (self.running_labels.get(label, "") for label in ("program", "binary"))
-        return next((path for path in recorded_paths if path and self.around.is_file(path)), "")
+        # A clean-up also stops the nodes of a build that no longer exists.
+        return next(
+            (path for path in recorded_paths if path and (self.around.cleans_up or self.around.is_file(path))), ""
+        )
 
     def _wants_real_workers(self) -> bool:
         """Return whether the sandbox is to have real workers. If the user does not say, it keeps those that it has."""
@@ -425,7 +428,7 @@ class ClusterTopology:
                 "There is no cluster to test: give the API address of a manager with "
                 "-e warren_load_endpoint=host:port, or an inventory with hosts in the group managers."
             )
-        if not self.ours:
+        if not self.ours or self.around.cleans_up:
             return
         binary = self.binary
         if binary and not (

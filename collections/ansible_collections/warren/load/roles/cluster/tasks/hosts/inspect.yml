@@ -6,6 +6,7 @@
   delegate_to: localhost
   connection: local
   changed_when: false
+  failed_when: false  # as on a full disk; the logs are then not fetched
   vars:
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"

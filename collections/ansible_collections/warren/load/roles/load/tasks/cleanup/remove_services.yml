@@ -2,7 +2,7 @@
 # Removes the services and container records that earlier runs left in a running cluster. Only services named after a run are removed.
 - name: Report that there is no cluster to clean
   ansible.builtin.debug:
-    msg: "Cluster {{ load_cluster.name }} is not running, so {{ 'there is nothing' if load_cluster.sandbox else 'only its hosts are left' }} to clean up."
+    msg: "Cluster {{ load_cluster.name }} is not running, so {{ 'it has no services' if load_cluster.sandbox else 'only its hosts are left' }} to clean up."
   when: lookup('warren.load._run', 'cluster_is_down')
 
 - name: Clean the cluster
