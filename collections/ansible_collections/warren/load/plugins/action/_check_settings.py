@@ -39,9 +39,10 @@ from ..plugin_utils.settings.declarations import (
     PREFIX,
     SETTINGS,
     VARIABLES,
+    as_text,
     setting_of,
 )
-from ..plugin_utils.settings.evaluation import Values
+from ..plugin_utils.settings.evaluation import Values, source_of
 from ..plugin_utils.settings.mistyped import SettingsProblem
 from ..plugin_utils.settings.model import Settings
 from ..plugin_utils.settings.public_variables import host_settings, public_variables, typed_variables
@@ -86,13 +87,22 @@ class ActionModule(_fail.ActionModule):
         return {"changed": False, "warnings": texts, **facts}
 
 
+def _readable(value: object) -> object:
+    """Return a variable's value, or its encrypted form if the key of its vault is missing."""
+    try:
+        as_text(value)
+    except AnsibleError:
+        return source_of(value)
+    return value
+
+
 class _Check:
     def __init__(self, playbook: str, variables: Variables, templar: Templar, loader: DataLoader) -> None:
         self.playbook, self.used = playbook, unused.USED.get(playbook, unused.ALL)
         self.variables, self.context = variables, (variables, templar, loader)
         self.clean_up = CleanUp.of(variables, templar.template)
         self.public = public_variables(templar, loader, {**variables, "settings_playbook": ""})  # every setting
-        self.typed = typed_variables(loader, variables)
+        self.typed = {name: _readable(value) for name, value in typed_variables(loader, variables).items()}
         # A playbook with a verdict refuses to ignore these settings. A series has checked them for all its runs.
         self.is_in_series = FROM_PARENT in self.typed
         self.critical = unused.TESTED if playbook in VERDICT_PLAYBOOKS and not self.is_in_series else frozenset()
@@ -247,7 +257,7 @@ class _Check:
         set_by_play = {
             name
             for name in self.variables
-            if name.startswith(PREFIX) and self.variables[name] != localhost_vars.get(name)
+            if name.startswith(PREFIX) and source_of(self.variables[name]) != source_of(localhost_vars.get(name))
         }
         for playbook in filter(Path.is_file, map(Path, context.CLIARGS.get("args") or ())):
             if not any(playbook.with_name(name).is_dir() for name in ("group_vars", "host_vars")):

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import signal
@@ -104,6 +105,26 @@ def test_ctrl_c_leaves_nothing_and_the_part_can_be_resumed(place):
     assert len(list(place.results.glob("qualify-*"))) == 1
     _summary, rows = scorecard(place)
     assert rows["leader-loss"] == rows["writes"] == "passed"
+
+
+@pytest.mark.long
+def test_a_cleanup_removes_the_parts_only_once_they_are_killed(place):
+    for reason, _remedy in namespaces.obstacles():
+        pytest.skip(f"this machine {reason}")
+    play = place.start("qualify", part="worker-loss,outage")
+    play.until(lambda: len(list(place.state.glob("*/manager-1/pid.json"))) == 2, "the managers of two parts")
+    for pid in place.left():
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(pid, signal.SIGSTOP)
+    place.run("cleanup")
+    assert len(list(place.state.glob("*/manager-1/pid.json"))) == 2
+
+    while place.left():
+        place.kill_all()
+    play.wait()
+    place.run("cleanup")
+    assert list(place.state.iterdir()) == []
+    assert (place.results / "latest-qualify/series.json").exists()
 
 
 @pytest.mark.long

@@ -107,3 +107,28 @@ def test_no_inode_is_left_while_a_fault_is_awaited(disk: Path, tmp_path: Path) -
         place.wait_until_gone()
     finally:
         place.kill_all()
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("playbook", ["load-small", "cluster-up"])
+def test_the_disk_fills_up_while_the_nodes_start(disk: Path, tmp_path: Path, playbook: str) -> None:
+    variables = {"warren_load_state_dir": str(disk / "state"), "warren_load_port_base": free_ports(30)}
+    place = Place(tmp_path, ROOT / "inventories/sandbox", variables)
+    try:
+        play = place.start(playbook)
+        play.until(lambda: list(disk.glob("state/sandbox/manager-1/pid.json")), "the manager's start")
+        fill(disk)
+        assert play.wait() == 2
+        if playbook == "cluster-up":
+            runs_manager = any("cluster init" in command for command in place.left().values())
+            assert ("Still running: manager-1" in play.output) is runs_manager
+        else:
+            assert "warren.load verdict: invalid" in play.output
+            place.wait_until_gone()
+
+        (disk / "filler").unlink()
+        place.run(playbook)
+        place.run("cluster-down", runs=12)
+        place.wait_until_gone()
+    finally:
+        place.kill_all()

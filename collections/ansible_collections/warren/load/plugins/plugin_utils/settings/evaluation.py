@@ -89,11 +89,13 @@ class Values:
         return {name: self.by_key[key] for name, key in keys.items() if key in self.by_key}
 
 
+def source_of(value: object) -> str:
+    """Return an untemplated value as text to compare. Comparing the value itself would need the key of its vault."""
+    return json.dumps(value, skipkeys=True, default=lambda item: ansible_compat.ciphertext_of(item) or str(item))
+
+
 def _key(owner: str, name: str, scope: Variables) -> str:
-    source = json.dumps(
-        scope[name], skipkeys=True, default=lambda item: ansible_compat.ciphertext_of(item) or str(item)
-    )
-    return f"{owner} {name} {hashlib.sha256(source.encode()).hexdigest()}"
+    return f"{owner} {name} {hashlib.sha256(source_of(scope[name]).encode()).hexdigest()}"
 
 
 def setting_names(scope: Variables, extra_vars: Variables) -> list[str]:

@@ -19,7 +19,7 @@ from ..ansible_glue.ansible_compat import DataLoader, inventory_variables, load_
 from ..ansible_glue.variable_files import names_in_files
 from ..ansible_glue.variables import Variables, magic_variables
 from .declarations import PER_HOST, PREFIX, setting_of
-from .evaluation import Values
+from .evaluation import Values, source_of
 from .public_variables import host_settings
 from .unused import USED
 
@@ -48,7 +48,9 @@ def set_by_play(variables: Variables, templar: Templar, loader: DataLoader) -> d
     if not (names and "hostvars" in magic):
         return {}
     inventory_vars = inventory_variables(magic["hostvars"], magic.get("inventory_hostname", "localhost"))
-    play_vars = {name: variables[name] for name in names if variables[name] != inventory_vars.get(name)}
+    play_vars = {
+        name: variables[name] for name in names if source_of(variables[name]) != source_of(inventory_vars.get(name))
+    }
     scope = {**play_vars, "inventory_hostname": magic.get("inventory_hostname")}
     evaluated = host_settings(scope, templar.template, Values.of(variables))
     settings = {PREFIX + name: value for name, value in evaluated.items()}

@@ -205,15 +205,20 @@ def _failures(run: Run) -> dict[str, str]:
 
 
 def finish(run: Run, host: StageHost) -> None:
-    """Unlock the cluster, add what came after the results were written, and print the summary."""
+    """Unlock the cluster, add late errors to the results, print the summary, and name what still runs."""
     if run.check_mode:
         return
     del run.state.to_clean_up, run.state.left_running
-    if not_stopped := leftovers.after_run(run):
+    if not (not_stopped := leftovers.after_run(run)):
+        interruption.note_nodes_stopped()
+    try:
+        _finish(run, host)
+    finally:
         for line in not_stopped.splitlines():
             host.say(line)
-    else:
-        interruption.note_nodes_stopped()
+
+
+def _finish(run: Run, host: StageHost) -> None:
     for error in _take_down_errors(run):
         run.fail("take-down", error)
     if "note" in run.variables.get("load_lock", {}):

@@ -150,6 +150,14 @@ def host_info(
 
 def watch(run: Run, host: StageHost, name: str) -> None:
     """Pull the images on host ``name``, and start its sampler and profiler, which run until the run's lock expires."""
+    try:
+        _start_watching(run, host, name)
+    except OSError:  # as on a full disk: collect() stops only what has been recorded
+        stop_watching(run, host)
+        raise
+
+
+def _start_watching(run: Run, host: StageHost, name: str) -> None:
     settings = run.settings
     images = settings["images"] if name in settings["container_hosts"] else []
     pulls = images if settings["pull_before"] and not settings["endpoint"] else []

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import itertools
 import re
 import sys
 from pathlib import Path
@@ -16,6 +17,7 @@ from ansible import context
 from ansible.errors import AnsibleFilterError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
+from ansible.parsing.vault import VaultSecretsContext
 from ansible.template import Templar, trust_as_template
 from ansible.utils.context_objects import CLIArgs
 from ansible.utils.vars import load_extra_vars
@@ -27,9 +29,19 @@ from ansible_collections.warren.load.plugins.action._check_settings import _Chec
 from ansible_collections.warren.load.plugins.filter._seconds import seconds
 from ansible_collections.warren.load.plugins.module_utils.node.system import process_table
 from ansible_collections.warren.load.plugins.plugin_utils.ansible_glue import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import host_facts
 from ansible_collections.warren.load.plugins.plugin_utils.paths import COLLECTION
-from ansible_collections.warren.load.plugins.plugin_utils.settings import other_account, unused
-from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SETTINGS
+from ansible_collections.warren.load.plugins.plugin_utils.run import cluster_lookup
+from ansible_collections.warren.load.plugins.plugin_utils.settings import follow_up, other_account, unused
+from ansible_collections.warren.load.plugins.plugin_utils.settings.clean_ups import CleanUp
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import (
+    SETTINGS,
+    SHORT_NAMES,
+    VARIABLES,
+    setting_of,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.settings.mistyped import SettingsProblem
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
 from .conftest import make_action
 
@@ -375,3 +387,78 @@ def test_namespace_hosts_that_belong_to_root_are_the_only_error_shown(act, monke
 def test_real_workers_in_the_sandbox_need_root(check):
     (problem,) = check(f"{REAL} warren_load_worker_kind=real")
     assert problem.startswith("refused: warren_load_worker_kind is real, which in the sandbox needs root")
+
+
+LOCKED = "!vault |\n  $ANSIBLE_VAULT;1.1;AES256\n  3030\n"
+WRONG_VALUES = {"wrong": "/no/such file", "undefined": '"{{ nope }}"', "locked": LOCKED, "list": '["{{ 1 / 0 }}"]'}
+CLEAN_UPS = [
+    *itertools.product(("cleanup", "cluster-down"), (SANDBOX, "")),
+    *(("hosts-down", f"warren_load_provider={provider}") for provider in ("aws", "hetzner", "lima", "netns")),
+]
+
+
+@pytest.fixture
+def clean_up(load, monkeypatch):
+    """Checks the settings as a clean-up does. Returns its refusals, its warnings, and what its tasks get."""
+    monkeypatch.setattr(VaultSecretsContext, "_current", VaultSecretsContext([]))
+
+    def run(playbook, *options, inventory=SANDBOX):
+        variables, templar, loader = scope = load(*options, inventory=inventory, settings_playbook=playbook)
+        cluster_lookup._settled_cache.clear()
+        facts = [cluster_lookup.derive(*scope), host_facts.derive(public_variables(templar, loader, variables), ["i"])]
+        errors = [SettingsProblem(text, True) for text in facts[playbook == "hosts-down"]["errors"]]
+        follow_up.set_by_play(*scope)
+        problems = _Check(playbook, *scope).all_problems(errors)
+        return [one.text for one in problems if one.fatal], [one.text for one in problems if not one.fatal], facts
+
+    return run
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("value", WRONG_VALUES.values(), ids=WRONG_VALUES)
+@pytest.mark.parametrize("place", ["file", "inventory"])
+@pytest.mark.parametrize(("playbook", "inventory"), CLEAN_UPS)
+def test_no_other_variable_stops_a_clean_up(clean_up, load, tmp_path, playbook, inventory, place, value):
+    path = tmp_path / ("vars.yml" if place == "file" else "group_vars/all.yml")
+    path.parent.mkdir(exist_ok=True)
+    path.touch()  # Ansible remembers that a file is missing
+    scope, templar, _loader = load(inventory=inventory, settings_playbook=playbook)
+    selectors = CleanUp.of(scope, templar.template).selectors | {"state_dir"}
+    names = [name for name in (*sorted(VARIABLES), *SHORT_NAMES) if setting_of(name) not in selectors]
+    names += ["runs", "service", "wpie", "warren_load_servics", "warren_laod_hold", "load_scenario"]
+    expected = clean_up(playbook, inventory=inventory)[2]
+    path.write_text("".join(f"{name}: {value}\n" for name in names))
+    refusals, warnings, facts = clean_up(playbook, *[f"@{path}"] * (place == "file"), inventory=inventory)
+    assert refusals == []
+    assert any("warren_load_hold" in warning for warning in warnings)
+    if value != WRONG_VALUES["wrong"]:  # which is a valid text
+        assert facts == expected
+
+
+@pytest.mark.parametrize(
+    ("playbook", "option", "inventory"),
+    [
+        ("cluster-down", "wipe=maybe", SANDBOX),
+        ("cluster-down", "warren_load_state_dri=/a", SANDBOX),
+        ("cluster-down", "warren_laod_cluster=a", SANDBOX),
+        ("cluster-down", "warren_load_state_dir=/a b", SANDBOX),
+        ("cluster-down", "warren_load_cluster=../a", SANDBOX),
+        ("cluster-down", "a=1", "[managers:vars]\nwarren_load_wipe=maybe"),
+        ("cluster-down", "a=1", "[managers:vars]\nwarren_load_state_dri=/a"),
+        ("cluster-down", "a=1", "[managers:vars]\nwarren_load_state_dir={{ nope }}"),
+        ("cleanup", "orphans=delete", SANDBOX),
+        ("cleanup", "warren_load_endpoint=nowhere", ""),
+        ("cleanup", "warren_load_api_address=nowhere", ""),
+        ("hosts-down", "warren_load_cluster={{ nope }}", "warren_load_provider=aws"),
+        ("hosts-down", "warren_load_clustr=a", "warren_load_provider=hetzner"),
+        ("hosts-down", "warren_load_netns_nme=a", "warren_load_provider=netns"),
+    ],
+)
+def test_a_clean_up_must_know_what_to_remove(clean_up, playbook, option, inventory):
+    assert len(clean_up(playbook, "runs=12", option, inventory=inventory)[0]) == 1
+
+
+@pytest.mark.parametrize("playbook", ["cleanup", "cluster_down"])
+def test_every_play_of_a_clean_up_names_it(playbook):
+    plays = DataLoader().load_from_file(f"{COLLECTION}/playbooks/{playbook}.yml")
+    assert {play["vars"]["settings_playbook"] for play in plays} == {playbook.replace("_", "-")}

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import os
 import types
@@ -13,6 +14,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.action._run_lock import ActionModule
 from ansible_collections.warren.load.plugins.module_utils.node.state import lock as locks
+from ansible_collections.warren.load.plugins.module_utils.node.state import state_folder
 from ansible_collections.warren.load.plugins.modules import _run_lock as run_lock
 from ansible_collections.warren.load.plugins.plugin_utils.actions.owners import owner
 from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import ReachingAction
@@ -67,3 +69,15 @@ def test_cleanup_is_not_offered_for_an_owner_that_runs_on_the_controller(monkeyp
     action = ActionModule.__new__(ActionModule)
     action._task = types.SimpleNamespace(args={"state": "absent", "force": True})
     assert action.act({})["msg"].endswith(f"or stop its process {os.getpid()}.")
+
+
+@pytest.mark.parametrize("is_killed", [True, False])
+def test_a_cleanup_removes_the_folder_of_a_killed_comparison(tmp_path, is_killed):
+    path, now, folder = str(tmp_path / "locks/sandbox.json"), locks.uptime(), tmp_path / "runs/rounds-1"
+    lock = locks.new_lock("sandbox", folder.name, 60.0, now, os.getpid())
+    locks.acquire(path, dataclasses.replace(lock, machine="before a restart") if is_killed else lock, now)
+    for name in (folder.name, "a-run"):
+        state_folder.make(str(folder.with_name(name)))
+    with contextlib.nullcontext() if is_killed else pytest.raises(locks.Locked):
+        run_lock.release_lock({"path": path, "run_id": None, "runs_dir": str(folder.parent), "dead": None}, False)
+    assert (folder.exists(), folder.with_name("a-run").exists()) == (not is_killed, True)

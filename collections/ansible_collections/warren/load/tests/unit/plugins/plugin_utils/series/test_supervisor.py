@@ -12,9 +12,11 @@ import subprocess
 import sys
 import tempfile
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
+from ansible_collections.warren.load.plugins.plugin_utils.run import interruption
 from ansible_collections.warren.load.plugins.plugin_utils.run.begin import planning
 from ansible_collections.warren.load.plugins.plugin_utils.series import inheritance, launch, supervisor
 from ansible_collections.warren.load.tests.support.playbook_processes import Playbook
@@ -120,3 +122,22 @@ def test_a_last_line_without_a_newline_is_relayed(tmp_path, monkeypatch):
     lines = []
     assert supervisor._play("load", {"arguments": []}, lines.append, lambda: False) == 3
     assert lines == ["first", "last words"]
+
+
+@pytest.mark.parametrize("has_stopped_nodes", [True, False])
+def test_a_failed_run_is_cleaned_up_if_it_has_not_stopped_its_nodes(tmp_path, monkeypatch, has_stopped_nodes):
+    played = []
+
+    def play(playbook, *_unused):
+        played.append(playbook)
+        interruption.note_nodes_starting(Mock(state=Mock(id="run-1", left_running="")))
+        if has_stopped_nodes:
+            interruption.note_nodes_stopped()
+        return 2
+
+    job = {"playbook": "load", "arguments": [], "log": str(tmp_path / "run.log"), "own_cluster": True}
+    monkeypatch.setattr(os, "environ", dict(os.environ))
+    monkeypatch.setattr(sys, "stdin", io.StringIO(json.dumps(job)))
+    monkeypatch.setattr(supervisor, "_play", play)
+    assert supervisor.main() == 2
+    assert played == (["load"] if has_stopped_nodes else ["load", supervisor.CLEANUP])
