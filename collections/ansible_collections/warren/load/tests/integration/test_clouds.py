@@ -42,6 +42,10 @@ on_hetzner = needs("hetzner.hcloud", "requests", "dateutil")
 on_google = needs("google.cloud", "requests", "google.auth")
 
 
+# None of these may keep hosts-down from removing the hosts.
+UNUSED_MISTAKES = {"runs": 12, "warren_load_spot": "maybe", "warren_load_binary": "{{nope}}", "warren_load_hodl": 1}
+
+
 @pytest.fixture
 def aws_cloud(tmp_path: Path) -> Iterator[tuple[Cloud, Aws]]:
     with moto(tmp_path) as backend, aws(backend) as (address, account):
@@ -142,7 +146,7 @@ def test_aws_from_up_to_down(aws_cloud: tuple[Cloud, Aws]) -> None:
     kept = cloud.play("hosts-down")
     assert kept.returncode == 2
     assert "Nothing was removed, because you did not confirm." in kept.output
-    down = cloud.follow("aws", "hosts-down")
+    down = cloud.follow("aws", "hosts-down", **UNUSED_MISTAKES)
     assert down.returncode == 0
     assert "Nothing of cluster-1 costs money any more." in down.output
     assert account.everything() == before
@@ -357,7 +361,7 @@ def test_hetzner_from_up_to_down(hetzner_cloud: tuple[Cloud, Hetzner]) -> None:
         assert known["warren_load_host_id"] == each["id"]
 
     (cloud.folder / "home/.ssh/id_ed25519.pub").unlink()
-    down = cloud.follow("hetzner", "hosts-down")
+    down = cloud.follow("hetzner", "hosts-down", **UNUSED_MISTAKES)
     assert down.returncode == 0
     assert "Nothing of cluster-1 costs money any more." in down.output
     assert counts(api) == {"servers": 1}

@@ -104,7 +104,9 @@ def test_up_twice_listed_and_down_twice(lima: Lima) -> None:
     assert "without a terminal, set -e confirm=yes." in refused.stdout
     assert lima.there() == VMS
 
-    down = lima.play("hosts-down", "-e", "confirm=yes")
+    down = lima.play(
+        "hosts-down", "-e", "confirm=yes", "-e", "runs=12 warren_load_state_dri=a warren_load_binary={{nope}}"
+    )
     assert (down.returncode, lima.there()) == (0, [])
     twice = lima.play("hosts-down")
     assert twice.returncode == 0

@@ -107,9 +107,10 @@ def remove_all(state_dir: str, *, check_mode: bool = False) -> list[Belongings]:
 def remove(record: Path, *, check_mode: bool = False) -> Belongings | None:
     """Remove a record with all that it lists, and return that. Return None if its owner runs. Raises one of ERRORS."""
     with _abandoned(record) as text:
-        if not text:
+        try:
+            belongings = Belongings(**json.loads(text))
+        except ValueError, TypeError:  # there is no text, or its owner was killed before it created anything
             return None
-        belongings = Belongings(**json.loads(text))
         if not check_mode:
             belongings.remove()
             record.unlink(missing_ok=True)

@@ -409,7 +409,7 @@ def clean_up(load, monkeypatch):
         errors = [SettingsProblem(text, True) for text in facts[playbook == "hosts-down"]["errors"]]
         follow_up.set_by_play(*scope)
         problems = _Check(playbook, *scope).all_problems(errors)
-        return [one.text for one in problems if one.fatal], [one.text for one in problems if not one.fatal], facts
+        return *([problem.text for problem in problems if problem.fatal is fatal] for fatal in (True, False)), facts
 
     return run
 
@@ -455,7 +455,9 @@ def test_no_other_variable_stops_a_clean_up(clean_up, load, tmp_path, playbook, 
     ],
 )
 def test_a_clean_up_must_know_what_to_remove(clean_up, playbook, option, inventory):
-    assert len(clean_up(playbook, "runs=12", option, inventory=inventory)[0]) == 1
+    refusals = clean_up(playbook, "runs=12", option, inventory=inventory)[0]
+    assert refusals
+    assert not any("no variable runs" in refusal for refusal in refusals)
 
 
 @pytest.mark.parametrize("playbook", ["cleanup", "cluster_down"])

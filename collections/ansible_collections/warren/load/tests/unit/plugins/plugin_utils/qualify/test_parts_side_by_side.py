@@ -185,6 +185,8 @@ def test_parts_run_in_turn_if_a_password_comes_from_the_network(cluster, tmp_pat
     (tmp_path / "hosts").write_text("[generators]\ng\n[managers]\nmanager-1\n[all:vars]\nansible_connection=local\n")
     variables = [f"warren_load_state_dir={tmp_path / 'state'} warren_load_sandbox=true"]
     parent = Playbook(monkeypatch, variables, inventory=[tmp_path / "hosts"], vault_password_files=[str(script)])
-    children = Children({"resume": ""}, parent.play.vars, parent.seen())
+    children = Children(
+        {"resume": "", "packed_dir": f"{tmp_path}/state/packed", "netns_directory": ""}, parent.play.vars, parent.seen()
+    )
     reason = "a playbook without a network cannot read these settings" if needs_network else ""
     assert part_namespaces.obstacle(cluster, children) == reason

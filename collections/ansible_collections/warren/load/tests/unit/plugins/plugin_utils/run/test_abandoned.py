@@ -36,7 +36,7 @@ def test_only_a_killed_job_is_removed(state):
     killed, running = start(state, "outage-1"), start(state, "outage-2")
     os.close(killed.lock)
     for check_mode in (True, False):
-        assert [one.sandbox for one in abandoned.remove_all(str(state), check_mode=check_mode)] == [f"{state}/outage-1"]
+        assert [job.sandbox for job in abandoned.remove_all(str(state), check_mode=check_mode)] == [f"{state}/outage-1"]
     assert set(state.iterdir()) == {running.path, state / "outage-2"}
     assert list(Path(running.temporary).parent.iterdir()) == [Path(running.temporary)]
     os.close(running.lock)

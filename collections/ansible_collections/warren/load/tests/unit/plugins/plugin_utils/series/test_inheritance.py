@@ -178,7 +178,9 @@ def test_a_run_sees_what_an_imported_playbook_would(seed, tmp_path, monkeypatch)
     parent = World(seed, tmp_path, monkeypatch).parent
     with monkeypatch.context() as patch:
         patch.setattr(VaultLib, "decrypt_and_get_vault_id", lambda *_, **__: pytest.fail("decrypted"))
-        job = Children({"resume": ""}, parent.play.vars, parent.seen()).jobs.job("playbook", {}, Path("log"))
+        job = Children(
+            {"resume": "", "packed_dir": "/state/packed", "netns_directory": ""}, parent.play.vars, parent.seen()
+        ).jobs.job("playbook", {}, Path("log"))
     expected = view(parent)
     seen = view(Playbook.of_job(monkeypatch, job))
     assert seen.keys() == expected.keys()
@@ -194,7 +196,9 @@ def test_a_run_gives_the_user_s_tasks_the_parent_s_environment(tmp_path, monkeyp
     monkeypatch.setattr(os, "environ", dict(own))
     Path("hosts.ini").write_text("[generators]\ng\n")
     parent = Playbook(monkeypatch, inventory=["hosts.ini"])
-    job = Children({"resume": ""}, parent.play.vars, parent.seen()).jobs.job("playbook", {}, Path("log"))
+    job = Children(
+        {"resume": "", "packed_dir": "/state/packed", "netns_directory": ""}, parent.play.vars, parent.seen()
+    ).jobs.job("playbook", {}, Path("log"))
     Path("pipe").write_text(job["inheritance"])
 
     os.environ.update({**inheritance.environment(), inheritance.PIPE_VARIABLE: "pipe"})
@@ -210,7 +214,9 @@ def test_a_run_looks_for_plugins_roles_and_collections_where_its_parent_does(tmp
     parent = Playbook(monkeypatch, inventory=["hosts.ini"], args=["team/site.yml"])
     for loader in (filter_loader, callback_loader):
         monkeypatch.setattr(loader, "_extra_dirs", [str(tmp_path / "team" / loader.subdir)])
-    job = Children({"resume": ""}, parent.play.vars, parent.seen()).jobs.job("playbook", {}, Path("log"))
+    job = Children(
+        {"resume": "", "packed_dir": "/state/packed", "netns_directory": ""}, parent.play.vars, parent.seen()
+    ).jobs.job("playbook", {}, Path("log"))
     assert str(tmp_path / "team/collections") in job["collections"]
     assert str(tmp_path / "team/roles") in inheritance.environment()["ANSIBLE_ROLES_PATH"].split(os.pathsep)
 
@@ -238,6 +244,8 @@ def test_a_run_gets_the_values_of_its_series_whatever_the_controller_is_called(t
     parent = Playbook(monkeypatch, inventory=["hosts.yml"])
     parent.evaluate(on=controller)  # as the first play of a series does
     values = evaluation.Values.of(parent.seen()[0]).by_key
-    job = Children({"resume": ""}, parent.play.vars, parent.seen()).jobs.job("playbook", {}, Path("log"))
+    job = Children(
+        {"resume": "", "packed_dir": "/state/packed", "netns_directory": ""}, parent.play.vars, parent.seen()
+    ).jobs.job("playbook", {}, Path("log"))
     assert values
     assert evaluation.Values.of(Playbook.of_job(monkeypatch, job).seen()[0]).by_key == values
