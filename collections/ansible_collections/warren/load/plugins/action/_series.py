@@ -227,7 +227,7 @@ class ActionModule(ControllerAction):
                 series, identity, [children.plan(SCENARIO, variables) for variables in part_vars.values()]
             )
         display = self._progress
-        overlapping = parts.can_overlap(series.pending())
+        overlapping = parts.can_overlap(plan, series.pending())
         why_in_turn = part_namespaces.obstacle(cluster, children) if overlapping else ""
         for line in parts.plan_lines(plan, series.pending(), why_in_turn):
             display.say(line)
@@ -254,8 +254,9 @@ class ActionModule(ControllerAction):
                 display.say,
                 judge=lambda attempt: overall_verdict.outcome_text(read(attempt)),
                 verify=_verifier(children, SCENARIO, part_vars.__getitem__),
-                limit=parts.MAX_AT_ONCE if side_by_side else 1,
-                alone=parts.ALONE,
+                limit=parts.MAX_AT_ONCE,
+                overlapping=side_by_side,
+                starts=parts.starts_at_once(),
                 spoiled=lambda: spoiled_parts(list(map(read, series.attempts))),
             ).run()
             series.end(Ending(plan=plan.stored()))

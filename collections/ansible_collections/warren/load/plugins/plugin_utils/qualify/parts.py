@@ -16,6 +16,7 @@ from ansible.template import Templar
 from ...module_utils.api import known_defects as known
 from ...module_utils.api.dialect import Dialect
 from ...module_utils.api.rollout_rpcs import UPDATE
+from ...module_utils.node.inspection.host import usable_cpus
 from ...module_utils.text.spelling import correction
 from ...module_utils.text.units import all_of, pluralize
 from ..ansible_glue import command_line, shell
@@ -68,10 +69,13 @@ WORKER_LOAD: dict[str, object] = {
 }
 NOT_FOR_THE_WORKER = ("services_file", "image", "image_archive", "image_pull", "repairs", "clock_factor")
 SANDBOX_WORKERS = 2
-GLOBAL_WORKERS = 100  # a global service that gains one node per scheduler cycle misses its deadline on so many
+# A global service that gains one node per scheduler cycle misses this deadline on so many workers. With more of them,
+# the heartbeats of v1.6.0 come close to the commits that it can make.
+GLOBAL_WORKERS, GLOBAL_DEADLINE = 40, 120
 QUORUM_MANAGERS = 3
 SET_UP_SECONDS = (15.0, 50.0)  # to start a cluster, write the reports and remove it
-MAX_AT_ONCE = 6  # parts side by side. They mostly wait for Warren's timers, so two CPUs are enough
+START_SECONDS = (8.0, 25.0)  # of those, until the load begins
+MAX_AT_ONCE = 6  # parts side by side. Once their load has begun, they mostly wait for Warren's timers
 # The parts that get the machine to themselves: the load is timed, an election is sensitive to a busy CPU, and the
 # writes before the restart use all of it.
 ALONE = (
@@ -245,7 +249,7 @@ class Planner:
         has_fleet = cluster["hollow_workers"] and not self._has_real_workers
         services = one_manager if cluster["simulated"] else replicated  # simulated managers that can update cannot join
         if has_fleet:
-            services = services | {"workers": GLOBAL_WORKERS}
+            services = services | {"workers": GLOBAL_WORKERS, "await_deadline": GLOBAL_DEADLINE}
         if UPDATE in obstacles:
             services = services | {"scenario_file": _scenario_file("services-without-update")}
         cuts = {"scenario_file": _scenario_file("power-cut-twice")} if _can_restart(cluster) else {}
@@ -433,30 +437,35 @@ def _describe(name: str, settings: Settings, obstacles: Mapping[str, str]) -> st
     }[name]
 
 
-def can_overlap(pending: Sequence[str]) -> list[str]:
-    """Return the parts that may run side by side, if there are several."""
-    names = [name for name in pending if name not in ALONE]
+def can_overlap(plan: Qualification, pending: Sequence[str]) -> list[str]:
+    """Return the parts that may run side by side, the longest first, if there are several."""
+    by_length = sorted(plan.parts, key=lambda part: -sum(part.seconds))
+    names = [part.name for part in by_length if part.name in pending and part.name not in ALONE]
     return names if len(names) > 1 else []
 
 
-def _time_side_by_side(seconds: Sequence[float]) -> float:
-    """Return how long parts take if each starts as soon as fewer than MAX_AT_ONCE are running."""
-    ends = [0.0] * MAX_AT_ONCE
+def starts_at_once() -> int:
+    """Return how many parts may bring up their cluster at a time. Each uses a whole CPU, and the others need one."""
+    return max(1, int(usable_cpus() or 1) - 1)
+
+
+def _time_side_by_side(seconds: Sequence[float], start_seconds: float) -> float:
+    """Return how long parts take if each starts as soon as there is room for it."""
+    ends, started = [0.0] * MAX_AT_ONCE, [0.0] * starts_at_once()
     for length in seconds:
-        heapq.heapreplace(ends, ends[0] + length)
+        begin = max(ends[0], started[0])
+        heapq.heapreplace(ends, begin + length)
+        heapq.heapreplace(started, begin + start_seconds)
     return max(ends)
 
 
 def plan_lines(plan: Qualification, pending: Sequence[str], why_in_turn: str = "") -> Iterator[str]:
     """Yield the plan, with the time that the ``pending`` parts take."""
-    overlapping = [] if why_in_turn else can_overlap(pending)
-    # Parts that start together share the CPUs while they start and stop their clusters.
-    delay = [seconds * max(0, min(len(overlapping), MAX_AT_ONCE) / 2 - 1) for seconds in SET_UP_SECONDS]
+    overlapping = [] if why_in_turn else can_overlap(plan, pending)
     spans = {part.name: part.seconds for part in plan.parts}
-    spans |= {name: (spans[name][0] + delay[0], spans[name][1] + delay[1]) for name in overlapping}
     total = [
         sum(spans[name][bound] for name in pending if name not in overlapping)
-        + _time_side_by_side([spans[name][bound] for name in overlapping])
+        + _time_side_by_side([spans[name][bound] for name in overlapping], START_SECONDS[bound])
         for bound in (0, 1)
     ]
     heading, done_count = (
@@ -471,7 +480,7 @@ def plan_lines(plan: Qualification, pending: Sequence[str], why_in_turn: str = "
     for part in plan.parts:
         yield f"  {part.name:<{width}} {span_text(spans[part.name]):>12}  {part.does}"
     if overlapping:
-        yield f"{all_of(overlapping)} run side by side"
+        yield f"{all_of([name for name in spans if name in overlapping])} run side by side"
     elif why_in_turn:
         yield f"the parts run in turn, because {why_in_turn}"
     for name, reason in () if plan.only else plan.obstacles.items():

@@ -11,7 +11,7 @@ import dataclasses
 import time
 import typing as t
 import xml.etree.ElementTree as ET
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Mapping, Sequence
 from pathlib import Path
 
 from ...module_utils.node.processes.supervision import log_tail
@@ -22,6 +22,7 @@ from ..results.loader import load
 from ..results.model import Results
 from ..results.results_error import ResultsError
 from ..results.run_folders import prepare, runs_in
+from ..run.end.unfinished import BEGUN
 from .record import SIDE_BY_SIDE, Attempt, Series
 from .request import SideProgram
 
@@ -80,8 +81,8 @@ class Runner(t.Protocol):
     def start(self, specs: list[RunSpec], progress: SeriesProgress) -> None:
         """Start a run, or a round with a run for each side."""
 
-    def wait(self) -> tuple[SeriesProgress, int]:
-        """Wait for one of those that were started to end, and return it with its exit code."""
+    def wait(self, until: Callable[[], bool], /) -> tuple[SeriesProgress, int] | None:
+        """Wait for one of those that were started to end, and return it with its exit code, or None once ``until``."""
 
 
 class InProcess:
@@ -94,7 +95,7 @@ class InProcess:
     def start(self, specs: list[RunSpec], progress: SeriesProgress) -> None:
         self._queue.append((specs, progress))
 
-    def wait(self) -> tuple[SeriesProgress, int]:
+    def wait(self, _until: Callable[[], bool]) -> tuple[SeriesProgress, int]:
         specs, progress = self._queue.pop(0)
         return progress, self._play(specs, progress)
 
@@ -112,7 +113,8 @@ class Driver:
     ``label`` identifies these rounds in the output. The series ends early once ``is_decided`` returns true.
     ``judge`` returns the outcome to announce for a run, if that is not the run's own verdict.
     ``verify`` returns an error if a run is not the one that was planned. Its results are then not used.
-    Up to ``limit`` parts are in flight at a time, but those in ``alone`` never beside another.
+    The parts in ``overlapping`` start in that order, and up to ``limit`` are in flight at a time. Only ``starts`` of
+    them bring up their cluster at once. Any other run has the machine to itself.
     The parts that ``spoiled`` returns are not started.
     """
 
@@ -125,9 +127,12 @@ class Driver:
     judge: Callable[[Attempt], str] | None = None
     verify: Callable[[RunSpec, Results], str] | None = None
     limit: int = 1
-    alone: Collection[str] = ()
+    overlapping: Sequence[str] = ()
+    starts: int = 1
     spoiled: Callable[[], Collection[str]] = tuple
     _in_flight: dict[SeriesProgress, _InFlight] = dataclasses.field(default_factory=dict, init=False)
+    _starting: dict[str, set[Path]] = dataclasses.field(default_factory=dict, init=False)
+    """The sides whose load has not begun, each with the killed runs that its folder held before."""
 
     def run(self) -> str:
         """Execute the runs. Return the reason if the series stopped early, else ""."""
@@ -145,9 +150,13 @@ class Driver:
             if not self._in_flight:
                 return ""
             try:
-                progress, code = self.runner.wait()
+                ended = self.runner.wait(self._has_one_begun)
             except StoppedError as error:
                 return f"{error} To continue, add -e resume={series.id.partition('/')[0]}."
+            if ended is None:
+                continue
+            progress, code = ended
+            self._starting.pop(progress.side, None)
             # The time up to the previous end has been counted already.
             series.overlap += round(max(0.0, last_end - progress.begun), 1)
             last_end = time.monotonic()
@@ -167,13 +176,24 @@ class Driver:
     def _next_sides(self) -> list[str]:
         """Return the sides of the run or round that can start now, if there is one."""
         running, pending = {progress.side for progress in self._in_flight}, self.series.pending()
-        if len(running) >= self.limit or not running.isdisjoint(self.alone) or not pending or self.is_decided():
+        is_full = len(running) >= self.limit or len(self._starting) >= self.starts
+        if is_full or not running.issubset(self.overlapping) or not pending or self.is_decided():
             return []
         spoiled = self.spoiled()
         pending = [side for side in pending if side not in spoiled]
-        if running:
-            pending = [side for side in pending if side not in running and side not in self.alone]
+        if running or set(pending[:1]) <= set(self.overlapping):
+            pending = [side for side in self.overlapping if side in pending and side not in running]
         return pending[: self.series.at_once]
+
+    def _begun(self, side: str) -> set[Path]:
+        return set((self.series.folder / side).glob(f"*/{BEGUN}"))
+
+    def _has_one_begun(self) -> bool:
+        """Return whether a part has begun its load since the last call, which makes room for another start."""
+        begun = [side for side, earlier in self._starting.items() if self._begun(side) - earlier]
+        for side in begun:
+            del self._starting[side]
+        return bool(begun)
 
     def _changed_program(self, sides: list[str]) -> str:
         """Return the option of a program that is no longer the one with which the series began, or ""."""
@@ -195,6 +215,7 @@ class Driver:
         prepare(series.folder / "logs")
         progress = self._progress(sides[0])
         self._in_flight[progress] = _InFlight(specs, {side: runs_in(series.folder / side) for side in sides})
+        self._starting[progress.side] = self._begun(progress.side)
         self.runner.start(specs, progress)
 
     def _read_outcomes(self, flight: _InFlight, code: int, seconds: float) -> list[tuple[Attempt, str]]:

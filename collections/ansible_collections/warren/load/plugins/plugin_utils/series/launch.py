@@ -158,30 +158,36 @@ class Supervisors[Key](contextlib.ExitStack):
         lease.flush()
 
     def wait(self, on_output: Callable[[Key, str], None]) -> tuple[Key, int]:
-        """Wait for a job to end, and return its key and exit code.
+        """Wait for a job to end, and return its key and exit code. poll() explains ``on_output``."""
+        while not (ended := self.poll(on_output)):
+            pass
+        return ended
 
-        ``on_output`` is called with each line of a job's output, and at least once a second with "".
+    def poll(self, on_output: Callable[[Key, str], None]) -> tuple[Key, int] | None:
+        """Wait up to a second for output. If a job has ended, return its key and exit code.
+
+        ``on_output`` is called with each line of a job's output, or with "" if it had none.
         """
         outputs = {t.cast("t.IO[bytes]", running.process.stdout): key for key, running in self._running.items()}
-        while True:
-            readable = select.select(list(outputs), [], [], 1)[0]
-            for output, key in outputs.items():
-                process, unfinished_line, record = self._running[key]
-                if output not in readable:
-                    on_output(key, "")
-                elif chunk := os.read(output.fileno(), 65536):
-                    *lines, unfinished_line[:] = (unfinished_line + chunk).split(b"\n")
-                    for line in lines:
-                        on_output(key, line.decode("utf-8", "replace"))
-                else:
-                    del self._running[key]
-                    output.close()
-                    t.cast("t.IO[bytes]", process.stdin).close()
-                    code = process.wait()
-                    if record:
-                        with contextlib.suppress(*abandoned.ERRORS):  # cleanup.yml tries again, and reports it
-                            abandoned.remove(record)
-                    return key, code
+        readable = select.select(list(outputs), [], [], 1)[0]
+        for output, key in outputs.items():
+            process, unfinished_line, record = self._running[key]
+            if output not in readable:
+                on_output(key, "")
+            elif chunk := os.read(output.fileno(), 65536):
+                *lines, unfinished_line[:] = (unfinished_line + chunk).split(b"\n")
+                for line in lines:
+                    on_output(key, line.decode("utf-8", "replace"))
+            else:
+                del self._running[key]
+                output.close()
+                t.cast("t.IO[bytes]", process.stdin).close()
+                code = process.wait()
+                if record:
+                    with contextlib.suppress(*abandoned.ERRORS):  # cleanup.yml tries again, and reports it
+                        abandoned.remove(record)
+                return key, code
+        return None
 
 
 def _record(job: supervisor.PlaybookJob) -> abandoned.JobRecord | None:
@@ -241,10 +247,12 @@ class Launcher:
         job = self._job(self.playbook, {**self.by_side.get(side, {}), **variables}, log)
         self.supervisors.start(progress, job, [self.lock], self.isolations.get(side))
 
-    def wait(self) -> tuple[SeriesProgress, int]:
-        progress, code = self.supervisors.wait(self.display.on_output)
-        self.display.on_end(progress)
-        return progress, code
+    def wait(self, until: Callable[[], bool]) -> tuple[SeriesProgress, int] | None:
+        while not until():
+            if ended := self.supervisors.poll(self.display.on_output):
+                self.display.on_end(ended[0])
+                return ended
+        return None
 
     def remove_left_nodes(self, variables: dict[str, object]) -> None:
         """Remove the nodes of a killed run, because the next run would otherwise reuse them."""

@@ -83,7 +83,7 @@ def playbook(tmp_path, monkeypatch):
     monkeypatch.setattr(_series.SideBySide, "run", Mock(side_effect=KeyboardInterrupt))
     monkeypatch.setattr(_series.SeriesDisplay, "say", playbook.said.append)
     monkeypatch.setattr(_series.Supervisors, "start", playbook.start)
-    monkeypatch.setattr(_series.Supervisors, "wait", playbook.wait)
+    monkeypatch.setattr(_series.Supervisors, "poll", playbook.wait)
     return playbook
 
 
@@ -261,7 +261,7 @@ def test_repeated_runs_get_a_report_and_junit_xml_has_one_writer(
         stored_runs.store(next(tmp_path.glob("results/repeat-*")), stored_runs.run(playbook.key.number))
         return playbook.key, 0
 
-    monkeypatch.setattr(_series.Supervisors, "wait", finish_run)
+    monkeypatch.setattr(_series.Supervisors, "poll", finish_run)
     monkeypatch.setattr(_series.Children, "mismatch", lambda *_arguments: "")
     monkeypatch.setattr(_series.junit, "callback_writes", lambda: callback_writes)
     result = playbook.run("repeat", runs=2)

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.qualify import machine_needs
+from ansible_collections.warren.load.plugins.plugin_utils.qualify import machine_needs, parts
 from ansible_collections.warren.load.plugins.plugin_utils.settings import power_loss
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster import sandbox_network
 from ansible_collections.warren.load.tests.support import qualifications
@@ -14,6 +14,7 @@ from ansible_collections.warren.load.tests.support import qualifications
 @pytest.fixture
 def plan(tmp_path, monkeypatch):
     """Plans qualify.yml on a machine that lacks nothing."""
+    monkeypatch.setattr(parts, "usable_cpus", lambda: 2)
     monkeypatch.setattr(power_loss, "machine_obstacle", lambda: None)
     monkeypatch.setattr(machine_needs, "of_outage", lambda: None)
     monkeypatch.setattr(sandbox_network, "machine_obstacle", lambda: None)

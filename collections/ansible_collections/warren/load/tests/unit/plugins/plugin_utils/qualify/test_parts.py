@@ -42,7 +42,7 @@ def test_the_scale_sizes_only_the_load(plan):
     for name, small in {"scale": "small", "replicas": 3}.items():
         assert setting(found, name) == dict.fromkeys(ALWAYS, small) | {"load": None}
     assert setting(found, "services") == dict.fromkeys(ALWAYS, 10) | {"load": None, "worker": 3}
-    assert setting(found, "workers") == dict.fromkeys(ALWAYS, 2) | {"load": None, "services": 100, "worker": 1}
+    assert setting(found, "workers") == dict.fromkeys(ALWAYS, 2) | {"load": None, "services": 40, "worker": 1}
 
 
 def test_only_hollow_workers_are_multiplied_for_the_global_service(plan):
@@ -167,7 +167,7 @@ def test_only_the_part_worker_has_a_real_worker_and_it_runs_our_image(plan):
     found = plan(image="nginx:latest", scale="massive")
     assert {name: kind for name, kind in setting(found, "worker_kind").items() if kind} == {"worker": "real"}
     assert (setting(found, "image")["worker"], setting(found, "services")["worker"]) == ("", 3)
-    assert "worker" in parts.can_overlap(names(found))
+    assert "worker" in parts.can_overlap(found, names(found))
 
 
 def test_a_machine_without_runc_is_refused_with_the_command_for_the_rest(plan, monkeypatch):
@@ -221,7 +221,7 @@ def test_the_part_hybrid_needs_containers_and_a_build_with_that_mode(plan, optio
 def test_the_hybrid_node_is_alone(plan):
     found = plan("hybrid", fixed="manager-join", scale="massive")
     assert [setting(found, name)["hybrid"] for name in ("managers", "workers", "repairs")] == [1, 0, None]
-    assert len(parts.can_overlap(names(found))) <= parts.MAX_AT_ONCE
+    assert len(parts.can_overlap(found, names(found))) <= parts.MAX_AT_ONCE
 
 
 @pytest.mark.parametrize("name", ["hybrid", "worker"])

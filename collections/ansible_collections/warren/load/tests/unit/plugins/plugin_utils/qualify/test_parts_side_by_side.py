@@ -30,14 +30,24 @@ class TimedParts:
     def __init__(self, home, monkeypatch):
         self.series = Series.new(home, "qualify", None, 7, {PARTS: NAMES})
         self.now, self.running, self.started, self.said, self.interrupt_at = 0.0, {}, [], [], float("inf")
+        self.beginning, self.start_up = {}, 0
         monkeypatch.setattr(driver, "time", SimpleNamespace(monotonic=lambda: self.now))
 
     def start(self, starts, progress):
         (spec,) = starts
         self.running[progress] = self.now + SECONDS[spec.side]
+        self.beginning[spec.side] = self.now + self.start_up
         self.started.append((spec.side, self.now, spec.variables["warren_load_seed"], spec.log.name))
 
-    def wait(self):
+    def wait(self, until):
+        side = min(self.beginning, key=self.beginning.get, default="")
+        if side and self.beginning[side] <= min(self.running.values()):
+            self.now = self.beginning.pop(side)
+            begun = self.series.folder / side / f"run-{id(self)}" / "begun.json"
+            begun.parent.mkdir(parents=True)
+            begun.touch()
+        if until():
+            return None
         progress = min(self.running, key=self.running.get)
         if self.running[progress] > self.interrupt_at:
             raise KeyboardInterrupt
@@ -45,8 +55,13 @@ class TimedParts:
         stored_runs.store(self.series.folder / progress.side, stored_runs.run(progress.number))
         return progress, 0
 
-    def run(self, limit):
-        assert driver.Driver(self.series, {}, self, self.said.append, limit=limit, alone=parts.ALONE).run() == ""
+    def run(self, limit, overlapping=WAITING, starts=1):
+        assert (
+            driver.Driver(
+                self.series, {}, self, self.said.append, limit=limit, overlapping=overlapping, starts=starts
+            ).run()
+            == ""
+        )
         return {side: start for side, start, *_rest in self.started}
 
 
@@ -74,8 +89,22 @@ def test_a_spoiled_part_does_not_start(tmp_path, monkeypatch):
     def spoiled():
         return parts.WITH_FAULT if runner.series.attempts else ()
 
-    assert driver.Driver(runner.series, {}, runner, print, limit=4, alone=parts.ALONE, spoiled=spoiled).run() == ""
+    assert driver.Driver(runner.series, {}, runner, print, limit=4, overlapping=WAITING, spoiled=spoiled).run() == ""
     assert [side for side, *_rest in runner.started] == ["load", "services"]
+
+
+@pytest.mark.parametrize(("starts", "expected"), [(1, [100, 120, 140, 160]), (3, [100, 100, 100, 120])])
+def test_a_part_starts_once_an_earlier_one_has_its_cluster(tmp_path, monkeypatch, starts, expected):
+    runner, order = TimedParts(tmp_path, monkeypatch), WAITING[::-1]
+    runner.start_up = 20
+    began = runner.run(6, order, starts)
+    assert [began[name] for name in order] == expected
+
+
+def test_the_longest_part_comes_first():
+    planned = [parts.Part(name, "", seconds=(seconds, seconds)) for name, seconds in SECONDS.items()]
+    order = parts.can_overlap(parts.Qualification(planned, {}, []), NAMES)
+    assert order == sorted(WAITING, key=SECONDS.get, reverse=True)
 
 
 def test_a_part_starts_when_a_place_is_free(tmp_path, monkeypatch):

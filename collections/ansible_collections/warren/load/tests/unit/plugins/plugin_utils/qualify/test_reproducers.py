@@ -118,7 +118,7 @@ def test_a_scorecard_adds_only_the_reproducers_of_listed_defects_that_no_part_co
     found = plan(fixed="records,back-off")
     assert names(found) == [*ALWAYS, "back-off"]
     assert [found.deciders(name) for name in ("records", "back-off")] == [["load"], ["back-off"]]
-    assert "back-off" in parts.can_overlap(names(found))
+    assert "back-off" in parts.can_overlap(found, names(found))
     assert found == plan(fixed="records,back-off", only=tuple(names(found)))
 
 
@@ -209,10 +209,12 @@ def test_a_scorecard_is_resumed_with_the_reproducers_that_it_began_with(plan, de
     assert (names(found), found.untested_ids) == ([*ALWAYS, *added], untested)
 
 
-def test_the_plan_counts_the_wait_for_a_free_place():
+def test_the_plan_counts_the_wait_for_a_free_place(monkeypatch):
+    monkeypatch.setattr(parts, "usable_cpus", lambda: 2)
+
     def minutes(count):
         planned = [parts.Part(str(number), "", seconds=(600.0, 600.0)) for number in range(count)]
         heading = next(parts.plan_lines(parts.Qualification(planned, {}, []), [part.name for part in planned]))
         return heading.rpartition(": ")[2]
 
-    assert (minutes(parts.MAX_AT_ONCE), minutes(parts.MAX_AT_ONCE + 1)) == ("10 to 12 min", "21 to 23 min")
+    assert (minutes(parts.MAX_AT_ONCE), minutes(parts.MAX_AT_ONCE + 1)) == ("11 to 12 min", "20 min")
