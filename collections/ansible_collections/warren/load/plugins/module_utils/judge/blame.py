@@ -17,7 +17,7 @@ from collections.abc import Mapping
 
 from ..records.audit import BedFailure
 from .cause_evidence import Miss
-from .cause_table import HOLLOW, NEED_THE_API, NEED_WORKERS, PHASE, SYMPTOM
+from .cause_table import HOLLOW, NEED_THE_API, NEED_WORKERS, SYMPTOM
 
 # The failures of the test bed, as `audit.test_bed.kind` names them. An unproven fault has no row: it explains nothing.
 FULL_DISK, OWN_PROCESS, FOREIGN_SERVICES = "disk", "process", "foreign"
@@ -33,7 +33,6 @@ OVERLOAD = "overload"
 
 FAILED_START = Miss("a failed start")
 INCIDENT = Miss("an incident")  # a full disk, a lost host, or the exit of one of our processes
-UNFINISHED_WORK = Miss("a phase's unfinished work")
 PANIC_AT_STOP, SLOW_STOP = Miss("a panic at a node's stop"), Miss("a node that did not stop")
 
 
@@ -90,39 +89,26 @@ class Fact(enum.Flag):
     HAD_CONTAINERS = enum.auto()
     NO_WORKER_LEFT = enum.auto()
 
-    # A lack of CPU: a manager or the hollow workers waited for one at least half of the time.
-    STARVED_IN_ITS_PHASE = enum.auto()
-    STARVED_IN_AWAIT = enum.auto()
-    STARVED_IN_CALLS = enum.auto()
-    STARVED = enum.auto()  # on average, or for as long as Warren waits for a heartbeat
-    # What it did, or cannot have done.
-    SLOW_ANSWERS = enum.auto()  # the calls that did not time out were slow too
-    OTHER_ERRORS = enum.auto()  # than timeouts
-    CALLS_QUEUE = enum.auto()  # the workers gave up on a call for each goroutine that stayed
-    LATE_WORKER = enum.auto()  # it missed several deadlines
-    UNPLACED = enum.auto()  # for a minute, a replica got no container from a manager that answered
-    STRAY = enum.auto()  # containers were placed on a node that never existed
-    UNLISTED = enum.auto()  # for a minute, a manager that answered listed none of the starts that it had acknowledged
-    CANNOT_START = enum.auto()  # containers are missing because their starts failed, and not by a timeout
-    SURPLUS = enum.auto()  # of containers that replace none
-    OUTDATED = enum.auto()  # each service that did not converge has all its replicas, some with the old image
-    HAD_FAULT = enum.auto()
-    MET_WITHOUT_WAIT = enum.auto()  # without the managers' wait for a CPU, the value would not fail
+    # A busy host.
+    STARVED = enum.auto()  # a manager or the hollow workers waited for a CPU, long enough to explain it
+    LATE = enum.auto()  # work came late or not at all, or it follows from that
+    WRONG_RESULT = enum.auto()  # such as an error, a container too many, or one with the wrong image or node
+    HANG = enum.auto()  # calls timed out while others of their kind were fast
+    NO_PROGRESS = enum.auto()  # for a minute, although Warren answered
     GENERATOR_LAGGED = enum.auto()  # enough to change the verdict
-    MISS_INVALID = enum.auto()  # an objective of the failed phase's family is invalid
 
     # A node that did not stop.
     STILL_WORKING = enum.auto()  # it used a CPU meanwhile
     BACKLOG = enum.auto()  # the run sent more calls than it answered in time
 
     # At one size of the capacity search.
-    MANAGER_WAITED = enum.auto()  # for a CPU, more than is noise
     HOLLOW_STARVED = enum.auto()
     HOLLOW_UNFIT = enum.auto()  # their process exited, fell silent or could not keep up
     GENERATOR_SATURATED = enum.auto()
 
 
 NOTHING = Fact(0)
+STARVED_AND_LATE = Fact.STARVED | Fact.LATE
 WARREN, TEST_BED, USER = Party
 
 
@@ -146,21 +132,8 @@ def _sizes(*causes: str) -> tuple[str, ...]:
 
 
 _SIZE = "a failed size"
-_SLOW_SIZE = _sizes("unreachable", "heartbeats", "nodes", "containers", "scheduler", "calls")
 _START, _INCIDENT, _ANY = (FAILED_START.name,), (INCIDENT.name,), ()
 _RAN_THERE = tuple(name for name in NEED_WORKERS if name not in ("left-on-hosts", "leaked-containers"))
-_UNFINISHED = (
-    *("await.", "scale.unconverged", "rolling_update.unconverged", "cleanup.containers_left", "loss.missing"),
-    "probe.writes.outages",
-)
-_NEED_HEARTBEATS = (
-    *("workers-kept", "containers-running", "containers-stable", "containers-stopped", "containers-noticed"),
-    *("containers-replaced", "exit-states", "side-effects", "load-held", "scale-converged", "update-finished"),
-    "manager-memory",
-)
-_GOROUTINES = ("kept.goroutines", "leaks.goroutines", "resources.goroutines_growth")
-_NOT_MERELY_LATE = Fact.UNPLACED | Fact.STRAY | Fact.UNLISTED | Fact.CANNOT_START
-_NO_LATENESS = Fact.UNPLACED | Fact.SURPLUS | Fact.HAD_FAULT
 
 TABLE = (
     # A cluster that does not come up.
@@ -200,25 +173,11 @@ TABLE = (
     Blame((*NEED_WORKERS, "containers"), Fact.LIMITS_UNAPPLIED, TEST_BED, NO_LIMITS),
     Blame((SYMPTOM,), Fact.SERVICES_FOREIGN, TEST_BED, FOREIGN_SERVICES),
     Blame((SYMPTOM,), Fact.FAULT_ACTIVE, TEST_BED, NOT_UNDONE),
-    # A phase on a busy host. Its lack of CPU is stored, and can explain a miss, only if the first row applies.
-    Blame((UNFINISHED_WORK.name,), Fact.STARVED, TEST_BED, BUSY_HOST, unless=_NOT_MERELY_LATE),
-    Blame((PHASE,), Fact.STARVED | Fact.MISS_INVALID, TEST_BED, BUSY_HOST),
-    # A miss on a busy host. Calls pile up in a starved manager's memory, and late heartbeats replace containers.
-    Blame(("update-finished",), Fact.OUTDATED, WARREN, BUILD),
-    Blame(_UNFINISHED, Fact.STARVED_IN_ITS_PHASE, TEST_BED, BUSY_HOST),
-    Blame(("resources.manager_rss_max",), Fact.STARVED_IN_AWAIT, TEST_BED, BUSY_HOST),
-    Blame(("invariants.containers_changed",), Fact.STARVED_IN_AWAIT, TEST_BED, BUSY_HOST, unless=Fact.SURPLUS),
-    Blame(_NEED_HEARTBEATS, Fact.STARVED | Fact.LATE_WORKER, TEST_BED, BUSY_HOST, unless=_NO_LATENESS),
-    Blame(_GOROUTINES, Fact.STARVED | Fact.CALLS_QUEUE, TEST_BED, BUSY_HOST),
-    # A call that hangs among fast ones has not waited for a CPU.
-    Blame(("rpcs.refused",), Fact.STARVED_IN_ITS_PHASE | Fact.SLOW_ANSWERS, TEST_BED, BUSY_HOST),
-    Blame(("latency.ok",), Fact.STARVED_IN_CALLS | Fact.SLOW_ANSWERS, TEST_BED, BUSY_HOST, Fact.OTHER_ERRORS),
-    Blame(("create.ambiguous",), Fact.STARVED | Fact.SLOW_ANSWERS, TEST_BED, BUSY_HOST, Fact.OTHER_ERRORS),
-    Blame(_ANY, Fact.MET_WITHOUT_WAIT, TEST_BED, BUSY_HOST),
+    # Starvation excuses the lateness that it can explain. lateness.py gathers these facts for a miss.
+    Blame(_ANY, STARVED_AND_LATE, TEST_BED, BUSY_HOST, unless=Fact.WRONG_RESULT | Fact.HANG | Fact.NO_PROGRESS),
     Blame(_ANY, Fact.GENERATOR_LAGGED, TEST_BED, GENERATOR),
     # A node that the run stops. Warren first finishes the calls that it has accepted, and waits for its peers.
     Blame((PANIC_AT_STOP.name, SLOW_STOP.name), Fact.DISK_FULL, TEST_BED, FULL_DISK),
-    Blame((SLOW_STOP.name,), Fact.STARVED, TEST_BED, BUSY_HOST),
     Blame((SLOW_STOP.name,), Fact.BACKLOG | Fact.STILL_WORKING, TEST_BED, OVERLOAD),
     Blame((SLOW_STOP.name,), Fact.FAULT_ACTIVE, TEST_BED, FAULT),
     Blame((SLOW_STOP.name,), Fact.HOST_LOST, TEST_BED, LOST_HOST),
@@ -226,8 +185,6 @@ TABLE = (
     Blame((_SIZE,), Fact.HOLLOW_UNFIT, TEST_BED, OWN_PROCESS),
     Blame(_sizes("heartbeats", "nodes", "containers"), Fact.HOLLOW_STARVED, TEST_BED, OWN_PROCESS),
     Blame(_sizes("calls"), Fact.GENERATOR_SATURATED, TEST_BED, GENERATOR),
-    Blame(_SLOW_SIZE, Fact.MANAGER_WAITED, TEST_BED, BUSY_HOST, unless=Fact.OTHER_ERRORS),
-    Blame((_SIZE,), Fact.MANAGER_WAITED | Fact.TIMED_OUT, TEST_BED, BUSY_HOST),
     # Whatever nothing else explains.
     Blame(_ANY, NOTHING, WARREN, BUILD),
 )

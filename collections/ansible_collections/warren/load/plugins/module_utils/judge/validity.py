@@ -5,31 +5,19 @@
 
 from __future__ import annotations
 
-import dataclasses
-import math
-import typing as t
-from collections import Counter
 from collections.abc import Iterator
 
-from ..api.errors import other_than_timeouts
 from ..records.audit import BedFailure, RunAudit
-from ..records.measurements.tree import Measurements
 from ..records.shapes import load_sections
-from ..stats.starvation import MAX_UNPLACED, OWN_PROCESSES, is_starved
-from ..text.units import dimension
-from .blame import Fact, facts_of, holding, is_of_test_bed
-from .cause_evidence import Miss, surplus
-from .causes import Causes, family
+from . import lateness
+from .blame import Fact, facts_of, is_of_test_bed
+from .cause_evidence import Miss
+from .causes import Causes
+from .lateness import Suspicion
 from .limits import LimitCheck
 from .measured import Measured, format_value, parse_measurement, percentile_to_maximum
 from .model import Tree, Verdict, as_dict
 from .rows import ValidObjective, search
-
-Suspicion = tuple[Fact, str]
-"""Facts about the test bed, and the words for them."""
-
-SLOW_ANSWER_MS = 1000.0  # a wait for a CPU that makes some calls time out makes others at least this slow
-LATE_CALLS = 3  # a worker that misses fewer deadlines stays ready, and is only seconds behind
 
 
 def audit_reasons(audit: object) -> list[str]:
@@ -74,9 +62,7 @@ def why_invalid(
     if verdict != "pass" and not row.size:
         suspicions += _bed_failures(miss, run_audit)
     if check.fails(measured.value):
-        effects = _timeouts(miss, run) | _late_workers(run, measured.value)
-        shortages = (*_starved_phases(miss, run), *_waits(row, run, run_audit, check, measured))
-        suspicions += [(facts | effects, text) for facts, text in shortages]
+        suspicions += lateness.suspicions(row, miss, run, run_audit, check, measured)
     if lag:
         suspicions.append((Fact.GENERATOR_LAGGED, lag))
     return next((text for facts, text in suspicions if is_of_test_bed(miss, facts)), "")
@@ -136,104 +122,3 @@ def _bed_failures(miss: Miss, audit: RunAudit) -> Iterator[Suspicion]:
     while failure:
         yield facts_of(failure, miss), failure.failure
         failure = failure.also
-
-
-def _starved_phases(miss: Miss, run: Measurements) -> Iterator[Suspicion]:
-    phases = {
-        "await": run.await_.cpu_shortage,
-        "scale": run.scale.cpu_shortage,
-        "rolling_update": run.rolling_update.cpu_shortage,
-        "cleanup": run.cleanup.cpu_shortage,
-        "loss": run.loss.cpu_shortage,
-        "probe": run.probe.cpu_shortage,
-        "rpcs": run.rpcs.cpu_shortage,
-    }
-    for name, shortage in phases.items():
-        if shortage:
-            facts = {Fact.STARVED_IN_ITS_PHASE: f"{name}." in miss.path, Fact.STARVED_IN_AWAIT: name == "await"}
-            yield holding(facts), shortage
-    if run.hollow.cpu_shortage:
-        yield Fact.STARVED, run.hollow.cpu_shortage
-
-
-def _timeouts(miss: Miss, run: Measurements) -> Fact:
-    """Return what else happened to the kind of calls that a miss counts. If none was answered, all calls speak."""
-    rpcs, answers = run.rpcs.rows, [run.latency.response_time.max.value]
-    other_errors = bool(other_than_timeouts(run.latency))
-    if miss.family != "calls":
-        refused = {rpc.method for rpc in rpcs if rpc.refused}
-        own = [rpc for rpc in rpcs if rpc.method in (("CreateService",) if miss.family == "creates" else refused)]
-        answers, other_errors = [rpc.max for rpc in own], any(map(other_than_timeouts, own)) or not own
-    slowest = max(list(filter(None, answers)) or [rpc.max for rpc in rpcs if rpc.max], default=math.inf)
-    return holding({Fact.SLOW_ANSWERS: slowest >= SLOW_ANSWER_MS, Fact.OTHER_ERRORS: other_errors})
-
-
-def _late_workers(run: Measurements, goroutines: float) -> Fact:
-    """Return how late the workers' calls were, and what the run saw that lateness does not cause."""
-    hollow = run.hollow
-    given_up = (hollow.missed_deadlines or 0) + sum(row.log.heartbeats_failed or 0 for row in run.resources.nodes)
-    in_progress = len(hollow.missed_by) * (hollow.nodes or 0)  # each worker has one call of each kind
-    by_worker = sum(map(Counter, hollow.missed_by.values()), Counter[str]())
-    waits = (run.await_, run.scale, run.rolling_update)
-    return holding(
-        {
-            Fact.CALLS_QUEUE: given_up and given_up + in_progress >= goroutines,
-            Fact.LATE_WORKER: max(by_worker.values(), default=0) >= LATE_CALLS,
-            Fact.UNPLACED: any((wait.unplaced_for or 0) >= MAX_UNPLACED for wait in waits),
-            Fact.SURPLUS: surplus(run),
-            Fact.OUTDATED: run.rolling_update.ended_outdated,
-            Fact.HAD_FAULT: run.faults.count,
-        }
-    )
-
-
-def _waits(
-    row: ValidObjective, run: Measurements, audit: RunAudit, check: LimitCheck, measured: Measured
-) -> Iterator[Suspicion]:
-    """Yield the managers' wait for a CPU during the measurement or, if that is unknown, during the run."""
-    counts_answers = row.path == "latency.ok"
-    own_wait = run.latency.response_time.max.starved if counts_answers else measured.starved
-    wait = audit.managers.disturbed if own_wait is None else own_wait
-    if not wait:
-        return
-    wait = min(wait, 1 - _sleeping_share(row, run))
-    verdict_without_wait = check.verdict(_without_cpu_wait(row, measured, wait))[0]
-    facts = {
-        Fact.STARVED_IN_CALLS: counts_answers and (own_wait is None or is_starved(wait, unfinished=True)),
-        Fact.STARVED: is_starved(audit.managers.disturbed, unfinished=True),
-        Fact.MET_WITHOUT_WAIT: _is_cpu_sensitive(row) and verdict_without_wait != "fail",
-    }
-    culprit = OWN_PROCESSES if run.resources.small_host else "other programs or the hypervisor"
-    text = f"for {wait:.0%} of that time, a manager waited for a CPU that {culprit} took"
-    yield holding(facts), audit.managers.disturbance if own_wait is None else text
-
-
-def _sleeping_share(row: ValidObjective, run: Measurements) -> float:
-    """Return the fraction of their time that the row's calls slept in Warren. Waiting for a CPU cannot explain that."""
-    name = family(vars(row))
-    rpcs = {"calls": run.latency.mix, "reads": ("ListServices",), "creates": ("CreateService",)}.get(name, ())
-    return (
-        max((site.share or 0 for site in run.sites if site.state == "sleeping" and site.rpc in rpcs), default=0) / 100
-    )
-
-
-def _is_cpu_sensitive(row: ValidObjective) -> bool:
-    """Return whether CPU starvation of a manager worsens the objective's value, as for durations and rates."""
-    kind = dimension(row.unit)
-    return kind == "time" or (kind == "rate" and row.direction == "above")
-
-
-def _without_cpu_wait(row: ValidObjective, measured: Measured, wait_fraction: float) -> Measured:
-    """Estimate what a duration or rate would have been if the managers had never waited for a CPU.
-
-    ``wait_fraction`` is the fraction of the time that they spent waiting.
-    """
-    running_fraction = max(1e-6, 1 - wait_fraction)
-    factor = running_fraction if row.direction == "below" else 1 / running_fraction
-    names = ("value", "low", "high", "largest")
-    figures = {name: value for name in names if (value := getattr(measured, name)) is not None}
-    timers = max(row.timers, measured.timers)
-    scaled: dict[str, t.Any] = {
-        name: min(value, timers) + max(0.0, value - timers) * factor for name, value in figures.items()
-    }
-    return dataclasses.replace(measured, **scaled)

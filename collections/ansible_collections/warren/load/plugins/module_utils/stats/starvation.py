@@ -14,7 +14,6 @@ NOISE = 0.2  # a wait up to this explains nothing
 UNFINISHED = 0.5
 # A manager that answers polls can place a container within this many seconds, however busy its host is.
 MAX_UNPLACED = 60.0
-OWN_PROCESSES = "the run's own processes"
 
 
 def is_starved(wait: float | None, *, unfinished: bool = False) -> bool:
@@ -22,7 +21,10 @@ def is_starved(wait: float | None, *, unfinished: bool = False) -> bool:
     return wait is not None and (wait >= UNFINISHED if unfinished else wait > NOISE)
 
 
-def describe_wait(name: str, wait: float, *, caused_by_run: bool = False) -> str:
-    """Describe a process's wait. It is summed over the threads, so it can exceed the elapsed time."""
+def describe_wait(name: str, wait: float) -> str:
+    """Describe a process's wait. It is summed over the threads, so it can exceed the elapsed time.
+
+    Who took the CPU is unknown: Ansible and a scorecard's other parts look like any other program.
+    """
     share = "most" if wait > 0.9 else f"about {100 * wait:.0f} %"
-    return f"{OWN_PROCESSES if caused_by_run else 'other programs'} kept {name} waiting for a CPU {share} of the time"
+    return f"{name} waited for a CPU {share} of the time"

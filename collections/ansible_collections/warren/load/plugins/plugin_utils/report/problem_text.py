@@ -377,7 +377,7 @@ def _next_step(group: CauseGroup, findings: Sequence[Finding], document: Results
         return capacity.undecided_advice(document["measurements"]), ""
     if group.verdict == "invalid":
         busy = busy_host(group.findings)
-        return (busy and busy.advice) or "Run again when no other program uses the host.", ""
+        return (busy and busy.advice) or "Run again when the host is less busy.", ""
     setting = _SAMPLES.get(family)
     if family in ("calls", "memory") and document["measurements"].hold:
         setting = "hold"

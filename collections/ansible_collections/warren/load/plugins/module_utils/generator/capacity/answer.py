@@ -54,6 +54,8 @@ TARGETS = {
     "containers": Target("replicas", "warren_load_replicas", lambda row: row.containers),
 }
 
+_LATENESS = ("unreachable", "heartbeats", "nodes", "containers", "scheduler", "calls")
+
 
 def failed_creates(failed: int, sent: int, errors: Mapping[str, int]) -> SizeFailure:
     """Describe failed creates by one of their errors. Prefer a refusal, because a busy host can cause a timeout."""
@@ -64,7 +66,8 @@ def failed_creates(failed: int, sent: int, errors: Mapping[str, int]) -> SizeFai
 
 def is_excused(failure: SizeFailure, facts: Fact) -> bool:
     """Return whether ``facts`` take the blame for a failure off Warren."""
-    errors = holding({Fact.TIMED_OUT: failure.timed_out, Fact.OTHER_ERRORS: failure.timed_out is False})
+    is_late = failure.timed_out or failure.cause in _LATENESS
+    errors = holding({Fact.LATE: is_late, Fact.WRONG_RESULT: failure.timed_out is False})
     return failure.of == WARREN and is_of_test_bed(failed_size(failure.cause), facts | errors)
 
 
@@ -77,10 +80,10 @@ def rank_failures(row: Trial) -> list[SizeFailure]:
     # The CPU wait is summed over all threads, so divide it by the number of cores that the manager used.
     wait_percent = (row.cpu_wait or 0.0) / max(1.0, (row.cpu or 0.0) / 100)
     if is_starved(wait_percent / 100):
-        excuse = f", while a manager waited {wait_percent:.0f} % of the time for a CPU that other programs used"
+        excuse = f", while a manager waited {wait_percent:.0f} % of the time for a CPU"
         failures = [
             SizeFailure(cause=failure.cause, of=CPU, evidence=failure.evidence + excuse)
-            if is_excused(failure, Fact.MANAGER_WAITED)
+            if is_excused(failure, Fact.STARVED)
             else failure
             for failure in failures
         ]

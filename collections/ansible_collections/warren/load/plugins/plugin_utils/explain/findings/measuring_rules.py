@@ -48,7 +48,7 @@ def audit_void(evidence: Evidence) -> Iterator[Finding]:
             advice="Use a host with more cores, give the managers their own hosts, or run a smaller load.",
         )
     elif managers.disturbance:
-        remedy = "Run again when no other program uses the host."
+        remedy = "Run again when the host is less busy."
         if 2 * (managers.stolen or 0) > (managers.disturbed or 0):
             remedy = "Give the managers dedicated cores."
         yield Finding(

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import math
-import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
 
@@ -18,7 +17,6 @@ from ....module_utils.records.run_containers import RunContainers
 from ....module_utils.records.sampling import SamplerResult, WorkerLog
 
 MAX_ROWS = 3
-_TIMEOUT = re.compile(r"deadline ?exceeded|time(?:d )?out|context canceled", re.IGNORECASE)
 
 
 def failed_start_metrics(
@@ -83,12 +81,6 @@ def _count_ran_anyway(samplers: Sequence[SamplerResult], run: RunContainers) -> 
 def leading_objective(measurements: Measurements) -> str:
     """Return the id of the objective that comes before the others on containers, or "" for the usual order."""
     return "containers-running" if measurements.failed_starts.is_cause else ""
-
-
-def failed_outright(measurements: Measurements) -> bool:
-    """Return whether containers are missing because they cannot start, with no sign that they only lacked time."""
-    failures = measurements.failed_starts
-    return failures.is_cause and not any(_TIMEOUT.search(reason.text) for reason in failures.reasons[:1])
 
 
 def _logged_reasons(logs: list[WorkerLog], run: RunContainers, *, certain: bool) -> list[StartFailure]:

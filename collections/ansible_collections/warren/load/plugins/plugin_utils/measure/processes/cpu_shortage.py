@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Describe the CPU shortage of each phase that did not finish, if blame.py says that it can be the reason."""
+"""Describe the CPU shortage of each phase that did not finish during one."""
 
 from __future__ import annotations
 
@@ -9,15 +9,13 @@ import math
 from collections.abc import Mapping
 
 from ....module_utils.api.timers import NODE_DOWN_AFTER
-from ....module_utils.judge.blame import NOTHING, UNFINISHED_WORK, Fact, holding, is_of_test_bed
-from ....module_utils.records.measurement import require, rows_at, text_at, tree_at, value_at
+from ....module_utils.records.measurement import require, rows_at, text_at, tree_at
 from ....module_utils.records.measurements.processes import ProcessRow
 from ....module_utils.records.measurements.resources import Resources, SmallHost
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.records.shapes import load
-from ....module_utils.stats.starvation import MAX_UNPLACED, describe_wait, is_starved
+from ....module_utils.stats.starvation import describe_wait, is_starved
 from ....module_utils.text.units import pluralize
-from ..containers import failed_starts
 from . import cpu_waits
 
 # If the run itself used this percentage of the saturated CPUs, an idle host would not help. Ansible uses some more.
@@ -53,19 +51,14 @@ def mark_cpu_shortages(
     """
     waits = cpu_waits.process_waits([*resources.managers, *resources.others], uncertainties)
 
-    def mark(phase: object, measured_by: object, facts: Fact = NOTHING) -> object:
-        shortage = _shortage_evidence(tree_at(measured_by), waits, caused_by_run=bool(resources.small_host))
-        unplaced_for = value_at(tree_at(measured_by), "unplaced_for") or 0.0
-        facts |= holding({Fact.STARVED: shortage, Fact.UNPLACED: unplaced_for >= MAX_UNPLACED})
-        return {**tree_at(phase), "cpu_shortage": shortage} if is_of_test_bed(UNFINISHED_WORK, facts) else phase
+    def mark(phase: object, measured_by: object) -> object:
+        shortage = _shortage_evidence(tree_at(measured_by), waits)
+        return {**tree_at(phase), "cpu_shortage": shortage} if shortage else phase
 
     def mark_loss(parent: dict[str, object], recovery: object) -> dict[str, object]:
         return {**parent, "loss": mark(parent["loss"], recovery)} if "loss" in parent else parent
 
     marked = mark_loss({name: mark(phase, phase) for name, phase in measurements.items()}, measurements.recovery)
-    if waited := measurements.await_:
-        facts = holding({Fact.STRAY: waited.stray, Fact.CANNOT_START: failed_starts.failed_outright(measurements)})
-        marked["await"] = mark(waited, waited, facts | holding({Fact.UNLISTED: waited.ignored_reports}))
     if steps := measurements.steps:
         marked["steps"] = {
             key: mark_loss(tree_at(mark(step, step)), steps.get(text_at(step, "recovery_step"), measurements.recovery))
@@ -104,9 +97,7 @@ def _unfinished_phase_span(phase: Mapping[str, object]) -> cpu_waits.Span | None
     return (start, start + duration) if isinstance(start, (int, float)) else None
 
 
-def _shortage_evidence(
-    phase: Mapping[str, object], waits: Mapping[str, cpu_waits.Waits], *, caused_by_run: bool
-) -> str:
+def _shortage_evidence(phase: Mapping[str, object], waits: Mapping[str, cpu_waits.Waits]) -> str:
     """Describe the CPU shortage during a phase that left work unfinished, or return "" if there was none."""
     was_late = bool(phase.get("missed_deadlines"))  # the hollow workers' statistics cover the whole run
     window = (0.0, math.inf) if was_late else _unfinished_phase_span(phase)
@@ -128,5 +119,5 @@ def _shortage_evidence(
     count_note = (
         f" ({pluralize(len(starved_shares), 'process', 'processes')} starved)" if len(starved_shares) > 1 else ""
     )
-    wait_text = describe_wait(name, starved_shares[name], caused_by_run=caused_by_run)
+    wait_text = describe_wait(name, starved_shares[name])
     return f"the hosts had too little CPU{count_note}: {wait_text} {period_text}"

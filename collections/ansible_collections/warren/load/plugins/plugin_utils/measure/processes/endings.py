@@ -33,6 +33,7 @@ def measure(endings: Sequence[Ending], run: Measurements, *, lost_a_host: bool) 
 def _with_excuse(ending: Ending, run: Measurements, *, lost_a_host: bool) -> Ending:
     facts = {
         Fact.DISK_FULL: ending.full_disk,
+        Fact.LATE: ending.how == KILLED,
         Fact.STARVED: is_starved(ending.cpu_wait, unfinished=True),
         Fact.STILL_WORKING: (ending.cpu or 0.0) >= MIN_WORKING_CPU,
         Fact.BACKLOG: run.capacity or has_late_heartbeats(run),

@@ -317,7 +317,7 @@ def disturbance(resources: Resources) -> Disturbance:
     waited, stolen = delay(manager), manager.stolen.value or 0.0
     if not manager or not starvation.is_starved(waited / 1e3):
         return Disturbance()
-    sentence = starvation.describe_wait(manager.name, waited / 1e3, caused_by_run=bool(resources.small_host))
+    sentence = starvation.describe_wait(manager.name, waited / 1e3)
     if stolen >= 1 and 2 * stolen > waited:
-        sentence += ", mostly in other virtual machines (steal time)"
+        sentence += ", mostly because of other virtual machines (steal time)"
     return Disturbance(disturbed=waited / 1e3, stolen=stolen / 1e3 if stolen >= 1 else ABSENT, disturbance=sentence)

@@ -113,7 +113,7 @@ def _unexplained_phases(outcome: Outcome, judgements: Sequence[Judgement]) -> li
         if "spoiled_by" in phase:  # a step must not be left out for a miss that the run does not have
             return phase["spoiled_by"] not in missed
         lacked_cpu = phase["name"] in starved_phases or "hollow" in starved_phases
-        facts = holding({Fact.STARVED: lacked_cpu, Fact.MISS_INVALID: causes.phase_family(phase) in invalid_families})
+        facts = holding({Fact.STARVED: lacked_cpu, Fact.LATE: causes.phase_family(phase) in invalid_families})
         return phase["status"] == "failed" and not is_of_test_bed(causes.failed_phase(phase["name"]), facts)
 
     return [phase["name"] for phase in outcome["phases"] if is_error(phase)]

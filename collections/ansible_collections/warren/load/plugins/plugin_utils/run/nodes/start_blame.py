@@ -110,7 +110,7 @@ def bed_record(run: Run) -> StepRecord:
     for failure in _failures(run) if _has_failed(run) else ():
         if (observed := failure["symptom"]) and _cause(run, failure) == blame.BUSY_START:
             text = f"{observed['text']}, while its host had a load of {observed['load']:.0f} per CPU"
-            remedy = "Run again when no other program uses the host."
+            remedy = "Run again when the host is less busy."
             return StepRecord(audit=StepAudit(test_bed=BedFailure(kind=blame.BUSY_START, failure=text, remedy=remedy)))
     return StepRecord()
 

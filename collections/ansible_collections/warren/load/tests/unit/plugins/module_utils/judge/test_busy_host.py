@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
 from ansible_collections.warren.load.tests.confusion.worlds import rows
 
-STARVED = "other programs kept manager-1 waiting for a CPU about 60 % of the time"
+STARVED = "manager-1 waited for a CPU about 60 % of the time"
 BUSY = {"managers": {"disturbed": 0.6, "disturbance": STARVED}}
 TIMEOUT = "no reply within 10 s (DEADLINE_EXCEEDED)"
 
@@ -60,9 +60,9 @@ def test_a_create_that_timed_out_is_excused_only_if_answered_calls_were_slow(slo
 
 @pytest.mark.parametrize(
     ("late_calls", "audit", "expected"),
-    [(900, BUSY, "invalid"), (900, {}, "fail"), (0, BUSY, "fail"), (20, BUSY, "fail")],
+    [(900, BUSY, "invalid"), (900, {}, "fail"), (0, BUSY, "fail"), (2, BUSY, "fail")],
 )
-def test_goroutines_are_excused_only_if_as_many_calls_queue(late_calls, audit, expected):
+def test_goroutines_are_excused_only_if_the_workers_were_late(late_calls, audit, expected):
     run = {
         "kept": {"goroutines": {"value": 437, "unit": "goroutines"}},
         "hollow": {"nodes": 100, "missed_deadlines": late_calls},
@@ -86,3 +86,29 @@ def test_an_update_that_ended_with_the_old_image_was_not_merely_late(old_image, 
         "hollow": {"nodes": 100, "missed_by": late_workers},
     }
     assert verdict("update-finished", run) == expected
+
+
+@pytest.mark.parametrize(
+    ("audit", "changes", "expected"),
+    [
+        (BUSY, {}, "invalid"),
+        ({"managers": {"disturbed": 0.3, "disturbance": STARVED}}, {}, "fail"),
+        (BUSY, {"unplaced_for": 60}, "fail"),
+    ],
+)
+def test_a_queue_at_the_scheduler_is_excused_unless_nothing_moves(audit, changes, expected):
+    p99 = {"value": 55, "unit": "s", "starved": 0.1, "timers": 20}
+    assert (
+        verdict("scheduler-latency", {"await": {"overall_scheduling_latency": {"p99": p99}} | changes}, audit)
+        == expected
+    )
+
+
+def test_a_real_workers_failed_heartbeats_count_as_lateness():
+    run = {"workers": {"lost": 1}, "resources": {"workers": [{"name": "w", "log": {"heartbeats_failed": 7}}]}}
+    assert (verdict("workers-kept", run), verdict("workers-kept", run, {})) == ("invalid", "fail")
+
+
+def test_a_wrong_reply_is_never_excused():
+    run = {"replies": {"wrong": 1}, "await": {"cpu_shortage": STARVED}, "hollow": {"missed_deadlines": 900}}
+    assert verdict("wrong-replies", run) == "fail"

@@ -313,7 +313,7 @@ def test_it_slows_down_what_managers_time_themselves(path, unit, direction, valu
     measured: t.Any = {"value": value, "unit": unit, "low": value, "high": value, "n": 1000}
     for name in reversed(path.split(".")):
         measured = {name: measured}
-    audit = {"managers": {"disturbed": 0.5, "disturbance": "manager-1 waited"}}
+    audit = {"managers": {"disturbed": 0.45, "disturbance": "manager-1 waited"}}
     assert judge_one(measured, [{**row, "timed": False, "exact": True}], audit=audit)["verdict"] == verdict
 
 

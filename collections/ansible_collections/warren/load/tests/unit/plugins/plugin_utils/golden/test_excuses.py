@@ -186,7 +186,7 @@ def test_a_worker_s_crash_explains_its_own_loss_but_nothing_on_other_nodes(crash
     [
         (90.0, "b", 0.0, "more cores"),
         (45.0, "a", 0.0, "more cores"),
-        (45.0, "b", 0.0, "no other program"),
+        (45.0, "b", 0.0, "less busy"),
         (90.0, "b", 600.0, "dedicated cores"),
     ],
 )
@@ -199,4 +199,4 @@ def test_a_host_is_too_small_if_the_run_used_up_its_cpus(own_cpu, worker_machine
     results = cluster.stored()
     assert advice in content(results).problems[0].advice
     assert ("too small" in results["judgement"]["summary"]) == (advice == "more cores")
-    assert ("other program" in json.dumps(results)) == (advice != "more cores")
+    assert "other program" not in json.dumps(results)

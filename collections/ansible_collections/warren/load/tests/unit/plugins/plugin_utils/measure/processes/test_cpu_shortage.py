@@ -69,7 +69,7 @@ def test_a_busy_host_does_not_excuse_replicas_that_get_no_record_for_a_minute(un
 def test_the_note_names_who_starved_most():
     resources = {"managers": [process("manager-1", 100, 200, 800), process("manager-2", 90, 210)]}
     assert judged({"await": STUCK}, resources)["containers-running"]["note"] == (
-        "the hosts had too little CPU (2 processes starved): other programs kept manager-2 waiting "
+        "the hosts had too little CPU (2 processes starved): manager-2 waited "
         "for a CPU most of the time during that phase"
     )
 
@@ -140,9 +140,8 @@ def test_what_follows_from_the_late_heartbeats_of_a_starved_cluster_is_excused(k
         ({"hollow": {"missed_deadlines": 1, "missed_by": {"heartbeats": {"wl-hollow-7": 1}}}}, 2000),
         ({"invariants": {"containers_changed": 500, "containers_ended": 30, "containers_extra": 500}}, 2000),
         ({"await": OVERLOADED["await"] | {"unplaced_for": 60}}, 2000),
-        ({"faults": {"count": 1}}, 2000),
     ],
-    ids=["a mild wait", "one late heartbeat", "containers multiply", "nothing is placed", "a fault"],
+    ids=["a mild wait", "one late heartbeat", "containers multiply", "nothing is placed"],
 )
 def test_late_heartbeats_do_not_excuse_everything(changes, wait_ms):
     found = judged(OVERLOADED | changes, {"managers": [process("one", 220, 280, wait_ms)]})

@@ -108,7 +108,7 @@ def test_what_other_programs_took_from_a_manager_is_in_the_audit() -> None:
     assert audit(40, 199) == {}
     found = audit(40, 412)["managers"]
     assert found["disturbed"] == 0.412
-    assert found["disturbance"].startswith("other programs kept manager-2 waiting for a CPU about 41 %")
+    assert found["disturbance"].startswith("manager-2 waited for a CPU about 41 %")
 
 
 def folded(run, records, **observed):
