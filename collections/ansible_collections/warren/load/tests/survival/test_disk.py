@@ -112,6 +112,7 @@ def test_no_inode_is_left_while_a_fault_is_awaited(disk: Path, tmp_path: Path) -
 @pytest.mark.long
 @pytest.mark.parametrize("playbook", ["load-small", "cluster-up"])
 def test_the_disk_fills_up_while_the_nodes_start(disk: Path, tmp_path: Path, playbook: str) -> None:
+    subprocess.run(["mount", "-o", f"remount,size={4 * SIZE}", str(disk)], check=True)
     variables = {"warren_load_state_dir": str(disk / "state"), "warren_load_port_base": free_ports(30)}
     place = Place(tmp_path, ROOT / "inventories/sandbox", variables)
     try:
@@ -129,6 +130,20 @@ def test_the_disk_fills_up_while_the_nodes_start(disk: Path, tmp_path: Path, pla
         (disk / "filler").unlink()
         place.run(playbook)
         place.run("cluster-down", runs=12)
+        place.wait_until_gone()
+    finally:
+        place.kill_all()
+
+
+@pytest.mark.long
+def test_a_refused_run_keeps_no_node_that_it_started(disk: Path, tmp_path: Path) -> None:
+    """The disk is too small for the manager's data, which shows only once the nodes run."""
+    variables = {"warren_load_state_dir": str(disk / "state"), "warren_load_port_base": free_ports(30)}
+    place = Place(tmp_path, ROOT / "inventories/sandbox", variables)
+    try:
+        play = place.start(keep=True)
+        assert play.wait() == 2
+        assert "The disk of manager-1 has" in play.output
         place.wait_until_gone()
     finally:
         place.kill_all()
