@@ -252,7 +252,6 @@ class RunState:
     checked = StoredValue[CheckedInputs | None](Lifetime.CHECK, None)
 
     hosts_to_survey = StoredValue[list[str]](Lifetime.CHECK, [])
-    is_embedded = StoredValue(Lifetime.CHECK, False)  # a play's `hosts` lacks the variables that tell
     refusal = StoredValue(Lifetime.CHECK, "")  # in check mode, why the survey would refuse the run
     replaces = StoredValue(Lifetime.CHECK, False)  # whether the running cluster is to be replaced
     replaces_kept = StoredValue(Lifetime.CHECK, False)  # whether the new cluster outlives the run, as the old one did

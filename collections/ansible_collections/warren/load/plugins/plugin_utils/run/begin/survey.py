@@ -34,7 +34,6 @@ _REPLACE = "To replace it, which deletes its services and data, run"
 def choose_hosts(run: Run, _host: StageHost) -> None:
     """Record the hosts that may run nodes which these playbooks would start."""
     settings, state = run.settings, run.state
-    state.is_embedded = settings["_embedded"]
     if settings["sandbox"]:
         state.hosts_to_survey = [settings["generator"]] if settings["running"] else []
     elif settings["_embedded"] and (settings["_other_shape"] or not settings["_network"]["running"]):
