@@ -153,6 +153,7 @@ measurements:
       the larger of the two for each service. C(containers_missing) is the most that had stopped running at one time.
       C(containers_skipped) counts those that global services lacked on ready nodes at the end, and
       C(containers_moved) those that moved to another node, which count as changed too.
+      So does C(containers_lapsed), which counts those that stopped being listed as running, but were not seen to end.
       C(surplus_first) says whether the first service to change got a container too many before any ended.
       C(creates_lost) and C(deletes_lost) count acknowledged writes that had no effect.
     - C(agreement) is present with several managers. Its C(differences) name each follower whose records of the run

@@ -9,13 +9,14 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from . import call_times
+from . import call_times, members
 from .channel import GRPC_IMPORT_ERROR, Resolved, open_channel
 from .dialect import Dialect
-from .errors import NotFound, Unimplemented, classify, from_rpc, is_already_deleted
+from .errors import AlreadyDeleted, NotFound, Unimplemented, classify, from_rpc
 from .lean_client import LeanClient
 from .message_classes import PROTOBUF_IMPORT_ERROR
 from .schema import METHODS, message
+from .wording import Wording
 
 if t.TYPE_CHECKING:
     from google.protobuf.message import Message
@@ -60,6 +61,7 @@ class Client:
         self._resolved = resolved
         self.channel = open_channel(address, resolved, own_connection=own_connection)
         self._calls: dict[str, t.Any] = {}
+        self.wording = Wording(self._ask, self._is_own)
 
     async def __aenter__(self) -> Client:
         return self
@@ -92,10 +94,21 @@ class Client:
             try:
                 reply = await self._calls[method](request, timeout=timeout)
             except grpc.RpcError as error:
-                if not is_already_deleted(failure := from_rpc(error, method)):
+                failure = await self.wording.explain(from_rpc(error, method), request)
+                if not isinstance(failure, AlreadyDeleted):
                     raise failure from error
                 reply = b""
         return decode_reply(method, reply)
+
+    async def _ask(self, method: str, request: Message) -> t.Any:
+        """Make a call that is not counted, and whose error is not explained."""
+        try:
+            return decode_reply(method, await self.raw(method)(request.SerializeToString(), timeout=CALL_TIMEOUT))
+        except grpc.RpcError as error:
+            raise from_rpc(error, method) from error
+
+    def _is_own(self, node_id: str) -> bool:
+        return members.is_issued_to(self._resolved.certificate, node_id) or node_id == self.name
 
     def raw(self, method: str) -> t.Any:
         """Return a function that calls ``method`` with an encoded request and returns the encoded reply.

@@ -6,7 +6,8 @@
 
 The handlers of v1.6.0 return plain Go errors, so nearly every error has code UNKNOWN and only the text tells them
 apart. A proper status code means the same whatever its text. gRPC has no code for a change of leader, so texts about
-the leadership count under every code.
+the leadership count under every code. A text that is not recognised here is explained by wording.py, which asks the
+manager.
 
 A failed call is counted under its message, an ErrorText, which also carries facts such as TIMEOUT. Other code decides
 by those facts, and writes them to fields before they leave the process. Only stored results, samples, and the error of
@@ -22,6 +23,7 @@ import urllib.parse
 
 from ..text import untrusted
 from ..text.masking import CONTEXT_BYTES, without_known
+from .schema import METHODS
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -30,7 +32,7 @@ if t.TYPE_CHECKING:
 TIMEOUT = "timeout"  # no reply came in time, which a busy host can cause
 REFUSAL = "refusal"  # an error that no retry cures
 FROM_HANDLER = "from-handler"  # a handler returned a status that a broken connection also produces
-ABOUT_LEADER = "about-leader"  # Warren's text mentions the leader, as every refusal of a follower does
+ABOUT_LEADER = "about-leader"  # a follower may say this: it mentions the leader, or refuses a write in unknown words
 WRONG_REPLY = "wrong-reply"  # the call was answered, but the reply failed its check
 
 MAX_ERROR_LENGTH = 2000  # a server's error text is truncated to this many characters
@@ -135,6 +137,10 @@ class Rejected(WarrenError):
     """The server rejected the call for a reason that has no specific error class. Carries Warren's error text."""
 
 
+class AlreadyDeleted(NotFound):
+    """A delete found nothing to delete. Both clients take that for a success with an empty reply."""
+
+
 class AlreadyExists(Rejected):
     """The name is taken. v1.6.0 allows several services of one name."""
 
@@ -197,6 +203,7 @@ _KINDS_BY_CODE: dict[str, type[WarrenError]] = {
     "PERMISSION_DENIED": PermissionDenied,
     "UNAUTHENTICATED": Rejected,
 }
+_VAGUE_CODES = ("UNKNOWN", "INTERNAL", "INVALID_ARGUMENT", "FAILED_PRECONDITION")
 _TAKE_A_TOKEN = ("RequestCertificate", "JoinCluster")
 # What each call deletes. v1.6.0 acknowledges these for any id.
 _DELETES = {"DeleteService": "service", "DeleteSecret": "secret", "DeleteVolume": "volume", "RemoveNode": "node"}
@@ -268,15 +275,19 @@ def classify(code: str, details: str, method: str = "") -> WarrenError:
         return NotLeader(details, code, method, next(reversed(_ADDRESS.findall(original)), None))
     if code in ("UNAUTHENTICATED", "PERMISSION_DENIED") and method in _TAKE_A_TOKEN:
         kind = InvalidToken
+    if kind is NotFound and method in _DELETES:
+        code_inside, text = _innermost_status(code, original)
+        if code_inside == "NOT_FOUND" or _NOT_FOUND.findall(text)[-1:] == [_DELETES[method]]:
+            kind = AlreadyDeleted
     return kind(details, code, method)
 
 
-def is_already_deleted(error: WarrenError) -> bool:
-    """Return whether a delete found nothing to delete. Both clients take that for a success with an empty reply."""
-    if not isinstance(error, NotFound) or error.method not in _DELETES:
-        return False
+def is_unrecognised(error: WarrenError) -> bool:
+    """Return whether only Warren's own words could tell what an error means, and they are not those of v1.6.0."""
     code, text = _innermost_status(error.code, error.details)
-    return code == "NOT_FOUND" or _NOT_FOUND.findall(text)[-1:] == [_DELETES[error.method]]
+    if type(error) not in (Rejected, OutcomeUnknown) or code not in _VAGUE_CODES:
+        return False
+    return not (_UNKNOWN_OUTCOME.search(text) or _BROKEN.search(text) or any(map(text.count, _STREAM_LOST)))
 
 
 def from_message(text: str) -> WarrenError | None:
@@ -370,17 +381,21 @@ def having(fact: str, errors: Mapping[str, int]) -> dict[str, int]:
 
 
 def text_of(error: WarrenError) -> ErrorText:
-    return ErrorText(str(error), () if isinstance(error, SecurityError) else _facts(error.code, error.details))
+    if isinstance(error, SecurityError):
+        return ErrorText(str(error))
+    facts = _facts(error.code, error.details, error.method)
+    # The text alone does not say what wording.py has found out.
+    return ErrorText(str(error), facts - {REFUSAL} if is_transient(error) or isinstance(error, NotFound) else facts)
 
 
 @functools.lru_cache(maxsize=256)  # during an outage, thousands of calls a second fail alike
-def _facts(code: str, details: str) -> frozenset[str]:
+def _facts(code: str, details: str, method: str) -> frozenset[str]:
     error = classify(code, details)
     truth_by_fact = {
         TIMEOUT: code == "DEADLINE_EXCEEDED" or "DEADLINE_EXCEEDED" in details,
         REFUSAL: not (is_transient(error) or isinstance(error, NotFound)),
         FROM_HANDLER: is_handler_error(error),
-        ABOUT_LEADER: "leader" in details,
+        ABOUT_LEADER: "leader" in details or (method in METHODS and METHODS[method].write and is_unrecognised(error)),
     }
     return frozenset(fact for fact, is_true in truth_by_fact.items() if is_true)
 

@@ -20,7 +20,7 @@ import urllib.parse
 
 from ..text import untrusted
 from .call import Call, Request
-from .errors import Unreachable, WarrenError, classify, is_already_deleted, too_large
+from .errors import AlreadyDeleted, Unreachable, WarrenError, classify, too_large
 
 if t.TYPE_CHECKING:
     from collections import deque
@@ -415,7 +415,7 @@ class Http2Connection(asyncio.Protocol):
             code = CODES[int(status)] if status.isdecimal() and int(status) < len(CODES) else fallback_code
             error = classify(code, urllib.parse.unquote(trailers.get("grpc-message", "")), call.method)
             call.reply = b""
-            call.end(None if is_already_deleted(error) else error)
+            call.end(None if isinstance(error, AlreadyDeleted) else error)
 
     # --- handling received frames
 

@@ -92,7 +92,7 @@ def _objective_reasons(judgements: t.Sequence[Judgement], unjudged: str, leading
 
 def reservation(verdict: RunVerdict, audit: object) -> str:
     """Return the caveat to append to a verdict, or ""."""
-    return ", but the generator was not fit to measure" if verdict == "pass" and audit_reasons(audit) else ""
+    return " (latencies may be overstated)" if verdict == "pass" and audit_reasons(audit) else ""
 
 
 def _reason(verdict: RunVerdict, judgements: t.Sequence[Judgement], leading: str) -> str:

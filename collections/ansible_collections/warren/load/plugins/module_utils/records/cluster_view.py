@@ -87,6 +87,7 @@ class ClusterView(Record):
     services: Whole = ABSENT
     services_foreign: Sequence[str] = ABSENT
     _registered: Mapping[str, str] = ABSENT  # when each node registered, in nanoseconds by its manager's clock
+    _resources: Mapping[str, Mapping[str, int]] = ABSENT  # what each node has registered, by field
     _foreign_images: Sequence[str] = ABSENT
     leftovers: Mapping[str, RunLeftovers] = ABSENT  # by run id
     time: Moment = ABSENT

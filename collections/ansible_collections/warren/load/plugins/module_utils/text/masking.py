@@ -34,8 +34,14 @@ _NO_CALL = "(?-i:" + "".join(rf"(?<!\b{start})" for start in ("Create", "Delete"
 _NAME = rf"(?:{_WORDS})s?(?:[_-]?(?:data|value|text|string|hash|base64|b64|id|key|\d{{1,3}}))?"
 # Matches ordinary prose after a word such as "credentials", so that `no credentials: set AWS_PROFILE` is not masked.
 _PROSE = (
-    r"(?:and|cannot|has|is|must|not|secret|set|was)[ \t]+[a-z-]"
+    r"(?:and|cannot|could|does|has|is|must|no|not|secret|set|unable|was)[ \t]+[a-z-]"
     r"| ?(?:failed to |unexpected status\b|server message: |authorization failed\b)"  # in the errors of an image pull
+)
+# In `cannot get secret: permission denied`, a sentence ends in the noun, and Go's way to wrap an error adds the cause.
+# A single word may be the secret itself, also before a preposition.
+_NO_ERROR = (
+    r"(?!(?-i:(?<=[A-Za-z] )(?:secret|token|credential)s?(?: for [\w-]{1,40})?: (?:EOF\b|(?:x509|tls|raft|bolt): "
+    r"|[A-Za-z][a-z']{0,14} (?!(?:and|at|by|for|from|in|is|of|on|to|was|with)\b)(?:[A-Za-z]{2,15}\b(?!=)|/))))"
 )
 _NOT_HARMLESS = rf"""(?![ \t"'\\]{{0,200}}\(removed\)|(?:null|none|true|false)\b|{_PROSE})"""
 _QUOTED = r"""\\+["'](?:(?!\\{1,16}["']).)*|"(?:[^"\\\n]|\\.)*"?|'(?:[^'\\\n]|\\.)*'?"""
@@ -110,7 +116,7 @@ _LINE_PATTERNS = (
     ),
     # Match assignments such as token=abc, "password": "abc" and {\"api_key\":\"abc\"}.
     # Short secret names such as `pass` are not matched here, but by stricter patterns below.
-    (_NAME_HINTS, rf"(?P<kept>{_NO_CALL}{_NAME}{_ASSIGNMENT}){_VALUE}"),
+    (_NAME_HINTS, rf"(?P<kept>{_NO_CALL}{_NO_ERROR}{_NAME}{_ASSIGNMENT}){_VALUE}"),
     (
         ("_pass", "-pass", "_pw", "-pw", "psk", "pwd"),
         rf"(?P<kept>(?:[_-](?:pass|pwd|pw)|(?<![a-z0-9])psk|(?<![a-z])pwd){_ASSIGNMENT})(?!/){_VALUE}",
@@ -237,15 +243,16 @@ class Secrets:
     """Masks secrets in text: both the known secret ``values`` and anything that looks like a secret.
 
     ``names`` lists public strings, such as host names. No part of one is treated as a known secret.
+    ``paths`` are the run's own files and folders, which stay whole even if a secret shares a part of one.
     """
 
-    def __init__(self, values: Iterable[str] = (), names: Iterable[str] = ()) -> None:
-        self._values, self._names = [str(value) for value in values], list(names)
+    def __init__(self, values: Iterable[str] = (), names: Iterable[str] = (), paths: Iterable[str] = ()) -> None:
+        self._values, self._names, self._paths = [str(value) for value in values], list(names), list(paths)
         self._without_values_cached = functools.lru_cache(maxsize=4096)(self._without_values)
 
     @functools.cached_property
     def _finder(self) -> secret_values.Finder:
-        return secret_values.Finder(self._values, self._names)
+        return secret_values.Finder(self._values, self._names, self._paths)
 
     def without_values(self, text: str) -> str:
         """Return ``text`` with only the known values masked."""

@@ -52,11 +52,11 @@ def is_distinctive(value: str) -> bool:
 class Finder:
     """Finds the distinctive ones of ``values``. Its speed hardly depends on their number.
 
-    Whatever is part of one of the ``names`` is public, and is never found.
+    Whatever is part of one of the ``names`` is public, and is never found. Nor is anything within one of the ``paths``.
     """
 
-    def __init__(self, values: Iterable[str], names: Iterable[str] = ()) -> None:
-        self._names = "\n".join(names)
+    def __init__(self, values: Iterable[str], names: Iterable[str] = (), paths: Iterable[str] = ()) -> None:
+        self._names, self._paths = "\n".join(names), list(paths)
         parts = {part for value in set(values) for part in _parts(value)}
         forms = {form for part in parts if is_distinctive(part) for form in _encodings(part)}
         self._joined = "\n".join(parts)
@@ -70,7 +70,12 @@ class Finder:
         if not self._forms:
             return []
         spans = [*((start, self._end_from(text, start)) for start in self._starts(text)), *self._after_cuts(text)]
-        return sorted((start, end) for start, end in spans if text[start:end] not in self._names)
+        return sorted(span for span in spans if not self._is_public(text, *span))
+
+    def _is_public(self, text: str, start: int, end: int) -> bool:
+        end_of_name = end - text.endswith("/", start, end)
+        around = ((path, max(0, end_of_name - len(path)), start + len(path)) for path in self._paths)
+        return text[start:end] in self._names or any(text.find(*place) >= 0 for place in around)
 
     def _starts(self, text: str) -> Iterator[int]:
         anchors, size = self._anchors, MIN_SECRET_LENGTH

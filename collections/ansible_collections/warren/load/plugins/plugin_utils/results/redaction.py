@@ -24,9 +24,11 @@ from ..ansible_glue import ansible_compat
 from ..ansible_glue.ansible_compat import CallbackTaskResult, Play
 from ..ansible_glue.variables import EVALUATED, SERVICE_VALUES, hosts_in_use
 from ..paths import COLLECTION
+from ..settings.declarations import AB_ARGUMENTS, PREFIX, SHORT_NAMES
 
 DEPTH = 8  # how many levels of a nested variable are searched
 SKIPPED_VARIABLES = ("hostvars", "vars", "groups")  # variables not searched, because they only duplicate other data
+_PATH_ENDINGS = ("_dir", "_file", "_archive", "binary")  # of the settings that name a file or folder
 
 _is_secret = functools.lru_cache(maxsize=16384)(is_secret)
 
@@ -81,7 +83,7 @@ def collect_secrets(
     The output of a user's own task needs ``all_hosts``, because its templates may have read any host's variables.
     """
     values = {*find_secret_values(task_vars, template), *_secrets_of_hosts(task_vars, all_hosts)}
-    return Secrets(values | _service_values(task_vars), _names(task_vars))
+    return Secrets(values | _service_values(task_vars), _names(task_vars), _paths(task_vars))
 
 
 def _service_values(task_vars: t.Mapping[str, object]) -> set[str]:
@@ -113,6 +115,18 @@ def _names(task_vars: t.Mapping[str, object]) -> set[str]:
     return {str(name) for name in (*_hostvars(task_vars), *tree_at(task_vars, "groups"))} | vocabulary()
 
 
+def _paths(task_vars: t.Mapping[str, object]) -> set[str]:
+    """Return the run's own files and folders, as they were given and in full. Reports and commands need them whole."""
+    names = (name for name in task_vars if name.startswith(PREFIX) or name in SHORT_NAMES or name in AB_ARGUMENTS)
+    given = [task_vars[name] for name in names if name.endswith(_PATH_ENDINGS)]
+    evaluated = tree_at(task_vars, f"{EVALUATED}.settings")
+    given += [value for key, value in evaluated.items() if key.split(" ")[-2].endswith(_PATH_ENDINGS)]
+    given += [*texts_at(task_vars, "ansible_inventory_sources"), task_vars.get("playbook_dir"), COLLECTION, ".", "~"]
+    paths = {str(path) for path in given if isinstance(path, (str, Path)) and path and "://" not in str(path)}
+    paths |= {os.path.abspath(os.path.expanduser(path)) for path in paths}
+    return {path.rstrip("/") for path in paths | set(map(os.path.relpath, paths)) if "/" in path.rstrip("/")}
+
+
 def _hostvars(task_vars: t.Mapping[str, object]) -> t.Mapping[str, t.Mapping[str, object]]:
     hostvars = task_vars.get("hostvars")
     return hostvars if isinstance(hostvars, t.Mapping) else {}
@@ -134,6 +148,7 @@ class SecretCollector:
     def __init__(self) -> None:
         self._values: set[str] = set()
         self._names: set[str] = set()
+        self._paths: set[str] = set()
         self._searched_task_ids: set[str] = set()
         self._secrets = Secrets()
 
@@ -154,9 +169,11 @@ class SecretCollector:
             is_ours = str(result.task.get_path()).startswith(f"{COLLECTION}/")
             values.update(_secrets_of_hosts(variables, all_hosts=not is_ours), _service_values(variables))
             self._names |= _names(variables)
-        if not values <= self._values:
+        paths = _paths(variables)
+        if not (values <= self._values and paths <= self._paths):
             self._values |= values
-            self._secrets = Secrets(self._values, self._names)
+            self._paths |= paths
+            self._secrets = Secrets(self._values, self._names, self._paths)
 
     def out_of(self, text: str) -> str:
         """Mask the collected secrets in a text, and anything else that looks like a secret."""

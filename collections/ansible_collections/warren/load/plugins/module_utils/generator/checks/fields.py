@@ -6,10 +6,12 @@
 from __future__ import annotations
 
 import typing as t
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from ...records.run_names import run_id_of_canary
 from ...text.masking import without_known
+from ...text.units import pluralize
 
 if t.TYPE_CHECKING:
     from google.protobuf.message import Message
@@ -18,7 +20,8 @@ Fields = dict[str, object]  # the arguments of a protobuf message; None stands f
 
 CANARY_VARIABLES = ("KEPT", "CHANGED", "REMOVED", "ADDED")
 SERVICE_NAMES = ("name", "service_name")  # the fields that say which service a record belongs to
-MAX_SHOWN = 3
+MAX_SHOWN = 4
+UNSET = "unset"
 
 
 class FieldDifference(t.NamedTuple):
@@ -47,7 +50,10 @@ def differences(record: object, written: Mapping[str, object], prefix: str = "")
         elif name == "ports" and isinstance(value, list):
             yield from _port_differences(returned, value)
         elif isinstance(value, dict):
-            yield from differences(returned, value, f"{prefix}{name}.")
+            inside = list(differences(returned, value, f"{prefix}{name}."))
+            # A missing message reads as its defaults, which Warren never sent.
+            is_missing = inside and hasattr(record, "HasField") and not record.HasField(name)
+            yield from [FieldDifference(prefix + name, "missing", "set")] if is_missing else inside
         elif _comparable(name, returned) != _comparable(name, value):
             yield FieldDifference(prefix + name, _shown(record, name, returned), _shown(record, name, value))
 
@@ -81,12 +87,22 @@ def _set_fields(record: Message) -> Fields:
 
 
 def describe(wrong_fields: Sequence[FieldDifference]) -> str:
-    """Return a phrase such as "image 'a' instead of 'b'", with the first difference of each top-level field."""
-    first_by_field: dict[str, FieldDifference] = {}
-    for difference in wrong_fields:
-        first_by_field.setdefault(difference.field.partition(".")[0], difference)
-    shown = list(first_by_field.values())[:MAX_SHOWN]
-    return ", and ".join(f"{field} {returned} instead of {written}" for field, returned, written in shown)
+    """Return a phrase such as "image 'a' instead of 'b'" for the first few differences, and count the others.
+
+    Fields take turns, as do the kinds of difference within one, so that many alike hide no other.
+    """
+    seen: Counter[object] = Counter()
+    turns = []
+    for field, returned, written in wrong_fields:
+        top = field.partition(".")[0]
+        kind = top, returned == UNSET, written == UNSET
+        turns.append((seen[kind], seen[top] > 0))
+        seen.update([kind, top])
+    first = sorted(sorted(range(len(turns)), key=turns.__getitem__)[:MAX_SHOWN])
+    phrases = ["{} {} instead of {}".format(*wrong_fields[index]) for index in first]
+    if others := len(wrong_fields) - len(first):
+        phrases.append(pluralize(others, "more difference"))
+    return ", and ".join(filter(None, (", ".join(phrases[:-1]), *phrases[-1:])))
 
 
 def _comparable(name: str, value: object) -> object:
@@ -105,7 +121,7 @@ def _env_differences(
 ) -> Iterator[FieldDifference]:
     def text(env: Mapping[str, str | None], key: str) -> str:
         if key not in env:
-            return "unset"
+            return UNSET
         return repr(env[key]) if key in visible else "set"
 
     for key in sorted({*written, *returned}):

@@ -91,7 +91,9 @@ def check_history(
         drops += service_drops
         stops = history.unexcused_stops(service)
         moved = sum(container.moved for container in stops)
-        ended = max(len(stops) - moved, sum(change for _at, change in service_drops if change > 0))
+        ended = len(stops) - moved
+        # A record may also leave the state `running` without an end, for example by going back to `pending`.
+        lapsed = max(0, sum(change for _at, change in service_drops if change > 0) - ended)
         extra = extra_containers(history, service)
         extra -= Counter() if service.is_global else Counter({"": moved})
         if not history.may_change(service, polled_at):
@@ -100,10 +102,11 @@ def check_history(
             elif spread and service_id in spread.containers:
                 extra |= spread.surplus(service_id)
                 skipped += [Slot(service.name, node) for node in spread.skipped(service_id) if service.containers]
-        totals.update(changed=max(ended + moved, extra.total()), ended=ended, extra=extra.total(), moved=moved)
-        if ended or extra or moved:
+        totals.update(changed=max(ended + lapsed + moved, extra.total()), extra=extra.total())
+        totals.update(ended=ended, lapsed=lapsed, moved=moved)
+        if ended or lapsed or extra or moved:
             changes = Changes.of(history, service)
-            changed.append((changes, _describe(changes, ended, moved, extra, spread)))
+            changed.append((changes, _describe(changes, ended, lapsed, moved, extra, spread)))
     changed.sort(key=lambda change: change[0].order)
     examples["containers"] = [text for _changes, text in changed]
     if skipped:
@@ -113,6 +116,7 @@ def check_history(
         services=history.created,
         containers_changed=totals["changed"] if saw_containers or history.took_out_containers else None,
         containers_ended=totals["ended"],
+        containers_lapsed=totals["lapsed"],
         containers_extra=totals["extra"],
         containers_moved=totals["moved"],
         containers_missing=max(_peak(drops), len(skipped)),
@@ -155,9 +159,10 @@ def _downtime_changes(history: RunHistory, service: ServiceHistory) -> list[tupl
     return changes
 
 
-def _describe(seen: Changes, ended: int, moved: int, extra: Counter[str], spread: Spread | None) -> str:
+def _describe(seen: Changes, ended: int, lapsed: int, moved: int, extra: Counter[str], spread: Spread | None) -> str:
     service = seen.service
     changes = [f"{ended} ended"] if ended else []
+    changes += [f"{lapsed} stopped being listed as running"] if lapsed else []
     changes += [f"{moved} moved to another node"] if moved else []
     if not service.is_global:
         created = [f"{pluralize(extra.total(), 'more was', 'more were')} created"] if extra else []

@@ -25,7 +25,7 @@ from ...records.measurements.checks import Replies
 from ...text.masking import without_known
 from ..polling.confirmed_lists import is_revivable, must_stay
 from ..polling.observing import is_running, nanoseconds
-from .fields import SERVICE_NAMES
+from .fields import SERVICE_NAMES, UNSET, FieldDifference, describe
 from .reply_checks import MAX_EXAMPLES
 
 if t.TYPE_CHECKING:
@@ -268,20 +268,23 @@ async def _describe_defect(leader: Client, read: _Read, records: Sequence[object
 
 
 def _describe_difference(returned: Fields, before: Fields, after: Fields, ignored: frozenset[str]) -> str:
-    """Describe the first field in which the record ``returned`` differs from the listed record, or return "".
+    """Describe the fields in which the record ``returned`` differs from the listed record, or return "".
 
-    Fields that changed between the list replies ``before`` and ``after`` are skipped. The name comes first, so that no
-    other field of somebody else's service is shown.
+    Fields that changed between the list replies ``before`` and ``after`` are skipped. If the name differs, no other
+    field is shown, because the service is somebody else's.
     """
-    for name in (*SERVICE_NAMES, *sorted({*returned, *before} - ignored)):
+    names = sorted({*returned, *before} - ignored)
+    names = [name for name in names if returned.get(name) != before.get(name) == after.get(name)]
+    wrong = []
+    for name in [name for name in names if name in SERVICE_NAMES] or names:
         value, expected = returned.get(name), before.get(name)
-        if value != expected == after.get(name):
-            # Show only strings and numbers, because other fields, such as environment variables, may hold secrets.
-            if not isinstance(value or expected, (str, int)):
-                return f"and the list disagree on {name} of {before.get('id')}"
-            value_texts = [without_known(repr(side)) if side else "unset" for side in (value, expected)]
-            return f"returned {before.get('id')} with {name} {value_texts[0]}, but the list has {value_texts[1]}"
-    return ""
+        # Show only strings and numbers, because other fields, such as environment variables, may hold secrets.
+        if isinstance(value or expected, (str, int)):
+            texts = [without_known(repr(side)) if side else UNSET for side in (value, expected)]
+        else:
+            texts = ["changed", "as listed"] if value and expected else ["set", UNSET] if value else ["missing", "set"]
+        wrong.append(FieldDifference(name, *texts))
+    return f"returned {before.get('id')}, unlike the list, with {describe(wrong)}" if wrong else ""
 
 
 def _node_state_defects(replies: Sequence[Sequence[NodeRecord]]) -> Iterator[str]:

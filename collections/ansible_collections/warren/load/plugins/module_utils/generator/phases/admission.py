@@ -13,7 +13,7 @@ import typing as t
 
 from ...api.channel import HandshakeRefused, refuses_client
 from ...api.client import Client
-from ...api.errors import NoLeader, SecurityError, UnlistedLeader, WarrenError, is_transient
+from ...api.errors import NoLeader, Rejected, SecurityError, UnlistedLeader, WarrenError, is_transient
 from ...api.schema import message
 from ...files import is_issued_certificate
 from ...node.state import state_folder
@@ -121,7 +121,7 @@ async def _request_if_demanded(cluster: Cluster, name: str, path: str, printed_t
         if len(remaining) < len(refusals):
             _store(path, b"\n".join(key_and_cert))
             refusals, stored = remaining, True
-    if refusal := refusals.get("ListNodes"):
+    if (refusal := refusals.get("ListNodes")) and refuses_client(refusal):
         raise SecurityError(f"{name} demands a client certificate ({refusal}), and none can be had: {failure}")
     return stored
 
@@ -133,7 +133,7 @@ async def _refusals(client: Client) -> dict[str, WarrenError]:
         try:
             await client.call(method, message(f"{method}Request")(**fields))
         except WarrenError as error:
-            if refuses_client(error):
+            if refuses_client(error) or isinstance(error, Rejected):  # these calls give no other reason to refuse
                 refusals[method] = error
             elif method == "ListNodes" and is_transient(error):  # the others also fail on a follower
                 raise

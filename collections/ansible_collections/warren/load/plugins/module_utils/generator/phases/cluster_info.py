@@ -123,6 +123,10 @@ async def read_state(cluster: Cluster, leader_timeout: float, tell_containers: b
         nodes=dict(Counter(node.status for node in nodes)),
         node_list=_node_rows(nodes, containers),
         _registered={node.id: str(nanoseconds(node.created_at)) for node in nodes},
+        _resources={
+            node.id: {"cpu_cores": node.resources.cpu_cores, "memory_bytes": node.resources.memory_bytes}
+            for node in nodes
+        },
         orphans=sum(container.service_id not in service_ids for container in containers),
         services=len(services),
         services_foreign=(foreign := foreign_service_names(services)),

@@ -52,6 +52,22 @@ def awaits_election(log: str) -> bool:
     return _FOLLOWS in log and _LEADS not in log
 
 
+def lost_election_race(log: str, *, may_exit: bool) -> bool:
+    """Return whether `cluster init` ended as with `start-panic`, by the words of Go, Cobra and Raft alone.
+
+    It panicked over a nil in the command's own function, before it was the leader. A hybrid node ``may_exit`` with an
+    error instead. Another bug can look the same, but does not go away if the start is repeated.
+    """
+    plain_output = _LOGGED.sub("", log)
+    end = _NIL_TOKEN.search(plain_output) or (_EXIT_ERROR.search(plain_output) if may_exit else None)
+    return end is not None and _FOLLOWS in log and not _led_before(log, plain_output[: end.start()])
+
+
+def _led_before(log: str, printed: str) -> bool:
+    # The election may end between the request and the panic, but at most the token's heading is printed meanwhile.
+    return _LEADS in log and printed.count("\n") - _LOGGED.sub("", log.partition(_LEADS)[0]).count("\n") > 1
+
+
 def is_known_panic(log: str) -> bool:
     """Return whether `cluster init` panicked over the nil that it got for a join token before it was the leader.
 
@@ -59,13 +75,9 @@ def is_known_panic(log: str) -> bool:
     In a build that rewords its start-up lines, another nil pointer in the same function can therefore look the same.
     """
     plain_output = _LOGGED.sub("", log)
-    if not (panic := _NIL_TOKEN.search(plain_output)):
+    if not (panic := _NIL_TOKEN.search(plain_output)) or _led_before(log, plain_output[: panic.start()]):
         return False
-    before_panic = plain_output[: panic.start()]
-    # The election may end between the request and the panic, but at most the token's heading is printed meanwhile.
-    if _LEADS in log and before_panic.count("\n") - _LOGGED.sub("", log.partition(_LEADS)[0]).count("\n") > 1:
-        return False
-    last_line = before_panic.rstrip().rpartition("\n")[2]
+    last_line = plain_output[: panic.start()].rstrip().rpartition("\n")[2]
     return bool(_ABOUT_TOKENS.search(last_line)) or (_FOLLOWS in log and not last_line.startswith(_OTHER_STEP))
 
 

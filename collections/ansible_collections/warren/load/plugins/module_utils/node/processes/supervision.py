@@ -51,6 +51,7 @@ class SupervisionError(Exception):
     """
 
     crash: StartCrashRow | None = None
+    needs_proof = False  # whether only a later start that succeeds shows that the crash is known
     timeout = ""  # if the program ran but did not get ready, a sentence that says only that
 
     def __init__(self, message: str, log_tail: list[str] | None = None, returncode: int | None = None) -> None:
@@ -205,7 +206,7 @@ def start_retrying(
     program: SupervisedProgram, retries: int, starts: start_crash.StartAttempts
 ) -> tuple[PidRecord, float]:
     """Like start(), but try again up to ``retries`` times after the defect `start-panic`, and count in ``starts``."""
-    last_attempt = starts["attempts"] + retries + 1
+    last_attempt, earlier_panics = starts["attempts"] + retries + 1, starts["known_panics"]
     while True:
         try:
             started = _start_on_new_disk(program) if program.new_disk else start(program)
@@ -214,7 +215,10 @@ def start_retrying(
                 raise
             starts["attempts"] += 1
             starts["known_panics"] += error.crash.known
-            if not error.crash.known or starts["attempts"] >= last_attempt:
+            is_last = starts["attempts"] >= last_attempt
+            if is_last and error.crash.known and error.needs_proof:
+                error.crash.known, starts["known_panics"] = False, earlier_panics
+            if is_last or not error.crash.known:
                 raise
         else:
             starts["attempts"] += 1
@@ -295,7 +299,10 @@ def _exit_error(program: SupervisedProgram, message: str, code: int | None) -> S
     if code is not None and (crash.stack or code < 0 or not _PORT_TAKEN.search(log)):
         has_token = program.ready_pattern and re.search(program.ready_pattern, log)
         is_known = start_crash.is_known_exit(log) if code == 1 else start_crash.is_known_panic(log)
-        crash.known = "init" in program.argv and not has_token and is_known
+        is_hybrid = bool(program.ready_pattern) and "--manager-only" not in program.argv
+        lost_race = start_crash.lost_election_race(log, may_exit=is_hybrid and code == 1)
+        crash.known = "init" in program.argv and not has_token and (is_known or lost_race)
+        error.needs_proof = not is_known
         error.crash = crash
     return error
 

@@ -57,6 +57,8 @@ ERROR = re.compile(
     rb"|panic: |fatal error: |SIG(?:ABRT|BUS|FPE|ILL|SEGV): "
     rb"|http2?: (?:panic serving|.{0,40}\berror\b))"  # errors logged by Go's HTTP server
     rb"|^Task \S+ failed to "
+    # A printed line without a level that quotes a failed gRPC call, in any words.
+    rb"|^(?!.*(?i:\b(?:trc|dbg|inf|wrn|trace|debug|info|notice|warn|warning)\b)|[IW]\d{4} ).*rpc error: code = "
     rb"|^\d{4}/\d\d/\d\d \S+ (?:\S+\.go:\d+: )?(?:panic|fatal)\b"
     rb"|^[EF]\d{4} \d\d:\d\d:"  # error and fatal lines in the format of the klog library
     rb'|"@?(?i:level|severity)"\s*:\s*"(?i:error|fatal|panic|dpanic|critical)"'  # zerolog, hclog and slog in JSON
@@ -83,6 +85,8 @@ HEARTBEAT_ERROR = re.compile(
     rb"(?:err|errors?|fail(?:ed|ures?|ing|s)?|cannot|could not|unable|timed out|missed|rejected|refused|exceeded)"
     rb"(?![a-z])(?!\"?[=:] ?(?:0\b|<?nil|null|\"\"))(?!(?:=|\": ?)\d))"
 )
+# A worker calls its manager for little else, so a failed call is a heartbeat unless the line names other work.
+OTHER_CALL = re.compile(rb"(?i)sync|poll|list|health|regist|certificate|secret|volume|ingress|[0-9a-f]{8}-[0-9a-f]{4}-")
 # The report of a success may mention earlier failures, or failed containers.
 HEARTBEAT_SUCCESS = re.compile(
     rb"beats?:? (?:(?!not )[a-z]+ )?(?:ok|sent(?! to)|succeeded|successful|recovered|resumed|restored)\b"
@@ -254,10 +258,11 @@ def is_error(line: str) -> bool:
 
 
 def is_heartbeat_error(line: bytes) -> bool:
-    line = line[:MAX_HEARTBEAT_BYTES].lower()
-    if b"beat" not in line:
-        return False
-    line = COLOURS.sub(b"", line)
+    line = line[:MAX_HEARTBEAT_BYTES]
+    if b"beat" not in line.lower():
+        call = GRPC_CALL.search(line)
+        return call is not None and not (OTHER_CALL.search(line[: call.start()]) or CONTAINERD_CALL.search(line))
+    line = COLOURS.sub(b"", line.lower())
     error, success = HEARTBEAT_ERROR.match(line), HEARTBEAT_SUCCESS.search(line)
     return bool(HEARTBEAT_ERROR.match(line[: success.end()]) if success else error)
 

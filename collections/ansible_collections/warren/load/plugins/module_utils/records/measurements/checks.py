@@ -52,6 +52,7 @@ class RunReplies(_Replies):
 
 class _Invariants(Record):
     containers_ended: ContainerCount = ABSENT
+    containers_lapsed: ContainerCount = ABSENT  # stopped being listed as running, but were not seen to end
     containers_extra: ContainerCount = ABSENT
     containers_missing: ContainerCount = ABSENT
     containers_running: ContainerCount = ABSENT

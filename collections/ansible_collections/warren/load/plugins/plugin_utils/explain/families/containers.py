@@ -130,6 +130,8 @@ def containers(evidence: Evidence) -> Iterator[Finding]:
     ended, extra, moved = found.containers_ended, found.containers_extra, found.containers_moved
     how_ended = "then ended" if extra and found.surplus_first else "ended although nothing asked for that"
     parts = [f"{pluralize(ended, 'container')} {how_ended}"] if ended else []
+    if lapsed := found.containers_lapsed:
+        parts.append(f"Warren stopped listing {pluralize(lapsed, 'container')} as running, without reporting an end")
     if moved:
         parts.append(f"Warren moved {pluralize(moved, 'container')} to another node")
     if extra:
@@ -385,9 +387,8 @@ def burst(evidence: Evidence) -> Iterator[Finding]:
     wait, scheduler = evidence.measurements.await_, evidence.measurements.await_.scheduler
     if not is_scheduler_test(evidence.phases) or not scheduler.rows:
         return
-    placed = (
-        "the containers" if wait.expected is None else pluralize(wait.expected - (wait.unscheduled or 0), "container")
-    )
+    expected, unscheduled = wait.expected, wait.unscheduled
+    placed = "the containers" if expected is None or unscheduled is None else pluralize(expected - unscheduled, "container")
     sentence = f"The scheduler placed {placed} in {format_count(scheduler.ticks, 'tick')}"
     if (scheduler.ticks or 0) > 1:
         sentence += f", {shown(scheduler.largest)} of them in the busiest tick"

@@ -26,13 +26,14 @@ from ...results.model import TestedProgram
 from .. import abort, earlier_containers
 from ..begin import builds
 from ..load import faults, own_commands
-from ..nodes import container_trial, node_starts, start_blame
+from ..nodes import container_trial, node_starts, registrations, start_blame
 from ..run import Run
 from ..state import CollectionResults, Result
 from ..worker_kinds import count_workers
 from . import fold, run_notes
 
 # The key under which the result of unlocking the cluster is stored. The space prevents a clash with a step's key.
+REGISTRATIONS = "registrations"
 RELEASE = "claim release"
 ABORT = "aborted run"
 TRIAL = "container trial"
@@ -97,6 +98,7 @@ class CollectedMeasurements:
             ABORT: abort.record(self._run),
             TRIAL: container_trial.record(self._run),
             START: start_blame.bed_record(self._run),
+            REGISTRATIONS: registrations.record(self._run),
             RELEASE: {} if release is cleanup else release,
         }
         return {

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Iterator
 
 from ....module_utils.api.known_defects import START_PANIC
@@ -22,7 +21,6 @@ from . import container_trial, start_blame
 
 # The variables in which the roles register the start of each kind of node.
 _REGISTERED = {"manager": ("manager_founded", "manager_joined"), "worker": ("worker_start",)}
-_CERTIFICATES = re.compile(r"\b(ca|tls|certificate)\b", re.IGNORECASE)
 
 
 def count(run: Run, host: StageHost) -> None:
@@ -87,10 +85,11 @@ def crashes(run: Run) -> list[StartCrashRow]:
 
 
 def _was_refused(run: Run, crash: StartCrashRow) -> bool:
-    """Return whether a manager failed to join a new TLS cluster because of a certificate, not the network."""
+    """Return whether a manager gave up joining a new TLS cluster, with an error of Warren's own."""
     join_result = run.variables.get("manager_joined") or {}
-    is_join = join_result.get("_crash") == crash and not (crash.stack or run.state.restores)
-    return is_join and any(map(_CERTIFICATES.search, join_result.get("log_tail", [])[-1:]))
+    is_join = join_result.get("_crash") == crash and crash.code == 1 and not (crash.stack or run.state.restores)
+    is_own_error = not any(map(start_blame.names_surroundings, join_result.get("log_tail", [])[-1:]))
+    return is_join and run.settings["tls"] == "tls" and is_own_error
 
 
 def _has_verdict(run: Run) -> bool:

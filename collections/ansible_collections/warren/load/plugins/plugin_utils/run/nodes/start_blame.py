@@ -43,7 +43,8 @@ _SYSTEM = re.compile(
     r'|unknown (flag|command)|invalid argument "',
     re.IGNORECASE,
 )
-_ADDRESS = re.compile(r"not advertisable|no such host|failed to resolve")  # in the words of Raft, Go and Warren
+# In the words of Raft, Go and v1.6.0.
+_ADDRESS = re.compile(r"not advertisable|no such host|\blookup \S+( on \S+)?: |in address|failed to resolve")
 _HANDLER_ERROR = "rpc error: code = Unknown"  # how a Go client quotes the error that a handler returned
 _FOREIGN_EXITS = (126, 127, -1, -2, -4, -9, -15)  # it cannot be executed on this host, or something else ended it
 
@@ -63,6 +64,11 @@ def record(run: Run, result: Result, *, is_worker: bool = False) -> None:
             code=result.get("returncode"),
             log=result.get("log_tail", []),
         )
+
+
+def names_surroundings(line: str) -> bool:
+    """Return whether an error quotes a failure of the host or the network."""
+    return any(pattern.search(line) for pattern in (symptoms.NETWORK_ERROR, _RESOURCE, _SYSTEM, _ADDRESS))
 
 
 def without_advice(run: Run, result: Result) -> Result:

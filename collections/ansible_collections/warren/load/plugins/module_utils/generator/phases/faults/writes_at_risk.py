@@ -18,7 +18,7 @@ from collections import deque
 from ....api import call_times
 from ....api.channel import GRPC_IMPORT_ERROR
 from ....api.client import decode_reply
-from ....api.errors import WarrenError, from_rpc
+from ....api.errors import OutcomeUnknown, WarrenError, from_rpc, is_unrecognised
 from ....records import journal
 from ....records.journal import FAULT_OVER
 from ....records.measurements.faults import Canaries
@@ -179,10 +179,14 @@ class WritesAtRisk:
 
         async def call(method: str, request: Message) -> object:
             # Client.call() would take "not found" for an acknowledged delete, but a lagging follower may say that.
+            client = self._cluster.clients[manager]
             try:
-                reply = await self._cluster.clients[manager].raw(method)(request.SerializeToString(), timeout=TIMEOUT)
-            except grpc.RpcError as error:
-                raise from_rpc(error, method) from error
+                reply = await client.raw(method)(request.SerializeToString(), timeout=TIMEOUT)
+            except grpc.RpcError as rpc_error:
+                error = await client.wording.explain(from_rpc(rpc_error, method), request)
+                if is_unrecognised(error):  # the fault may have cut the write short
+                    error = OutcomeUnknown(error.details, error.code, method)
+                raise error from rpc_error
             return decode_reply(method, reply)
 
         sent = time.monotonic()

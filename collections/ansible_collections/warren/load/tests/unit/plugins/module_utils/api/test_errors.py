@@ -149,7 +149,7 @@ def test_a_forwarded_write_is_of_unknown_outcome_unless_the_leader_answered(code
     ],
 )
 def test_only_the_deleted_kind_can_be_gone_already(code, text, gone):
-    assert errors.is_already_deleted(errors.classify(code, text, "DeleteService")) is gone
+    assert isinstance(errors.classify(code, text, "DeleteService"), errors.AlreadyDeleted) is gone
 
 
 @pytest.mark.parametrize(
