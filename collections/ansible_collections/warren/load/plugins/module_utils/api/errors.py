@@ -203,7 +203,7 @@ _KINDS_BY_CODE: dict[str, type[WarrenError]] = {
     "PERMISSION_DENIED": PermissionDenied,
     "UNAUTHENTICATED": Rejected,
 }
-_VAGUE_CODES = ("UNKNOWN", "INTERNAL", "INVALID_ARGUMENT", "FAILED_PRECONDITION")
+_VAGUE_CODES = ("UNKNOWN", "INTERNAL", "INVALID_ARGUMENT")
 _TAKE_A_TOKEN = ("RequestCertificate", "JoinCluster")
 # What each call deletes. v1.6.0 acknowledges these for any id.
 _DELETES = {"DeleteService": "service", "DeleteSecret": "secret", "DeleteVolume": "volume", "RemoveNode": "node"}

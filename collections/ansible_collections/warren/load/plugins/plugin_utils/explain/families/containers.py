@@ -387,8 +387,9 @@ def burst(evidence: Evidence) -> Iterator[Finding]:
     wait, scheduler = evidence.measurements.await_, evidence.measurements.await_.scheduler
     if not is_scheduler_test(evidence.phases) or not scheduler.rows:
         return
-    expected, unscheduled = wait.expected, wait.unscheduled
-    placed = "the containers" if expected is None or unscheduled is None else pluralize(expected - unscheduled, "container")
+    placed = "the containers"
+    if wait.expected is not None and wait.unscheduled is not None:
+        placed = pluralize(wait.expected - wait.unscheduled, "container")
     sentence = f"The scheduler placed {placed} in {format_count(scheduler.ticks, 'tick')}"
     if (scheduler.ticks or 0) > 1:
         sentence += f", {shown(scheduler.largest)} of them in the busiest tick"

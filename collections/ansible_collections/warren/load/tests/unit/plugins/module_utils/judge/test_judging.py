@@ -426,7 +426,7 @@ def test_objectives_that_are_switched_off_are_named():
 def test_a_pass_over_an_invalid_audit_says_so():
     result = judged({"create": {"failed": 0}}, [FAILED], audit=BUSY)
     assert result["green"]
-    assert result["summary"] == "pass, but the generator was not fit to measure: 1 of 1 objectives passed"
+    assert result["summary"] == "pass (latencies may be overstated): 1 of 1 objectives passed"
 
 
 def test_a_run_that_broke_is_never_green():

@@ -38,6 +38,13 @@ def test_no_form_survives_and_nothing_changes_twice(text):
     [
         "There are no credentials for Hetzner: set HCLOUD_TOKEN in the environment.",
         "failed to get secret: secret not found: tls",
+        "cannot get secret: permission denied",
+        "cannot get secret: no such record",
+        "failed to create secret: rpc error: code = Unavailable",
+        "failed to read secret: open /run/x: EOF",
+        "invalid join token: token expired",
+        "cannot issue a token for worker: Raft is down",
+        "cannot fetch credentials: x509: unknown authority",
         "--token and --token-file exclude each other",
         "invalid join token for role worker",
         "the token has expired",
@@ -60,6 +67,30 @@ def test_no_form_survives_and_nothing_changes_twice(text):
 )
 def test_what_is_no_secret_is_kept(text):
     assert masked(text) == text
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "invalid token: swordfish",
+        "using secret: swordfish for the login",
+        "using secret: swordfish user=bob",
+        "invalid token: swordfish9 given twice",
+        "bad password: swordfish given twice",
+        "secret: swordfish given twice",
+        "set db_secret: swordfish given twice",
+    ],
+)
+def test_a_word_that_may_be_the_secret_is_masked(text):
+    assert "swordfish" not in masked(text)
+
+
+@pytest.mark.parametrize("value", ["/srv/build4711/key.json", "/srv/build4711", "build4711"])
+def test_a_secret_that_shares_a_part_of_our_path_is_masked_only_elsewhere(value):
+    secrets, ours = Secrets([value], paths=["/srv/build4711"]), "-e dir=/srv/build4711 writes /srv/build4711/2027/a.md"
+    assert secrets.out_of(ours) == ours
+    if value != "/srv/build4711":
+        assert secrets.out_of(f"it is {value}, he said") == f"it is {REMOVED}, he said"
 
 
 def test_json_stays_json():

@@ -45,6 +45,21 @@ def test_only_the_missing_token_is_the_known_panic(name):
     assert start_crash.is_known_panic((SAME | DIFFERENT)[name]) == (name in SAME)
 
 
+@pytest.mark.parametrize(
+    ("log", "may_exit", "lost"),
+    [
+        (f"{FOLLOWS}{STEPS}✓ Passes:\n{PANIC}", False, True),
+        (f"{FOLLOWS}{STEPS}Error: only the primary hands out passes\n{LEADS}", True, True),
+        (f"{FOLLOWS}{STEPS}Error: only the primary hands out passes\n", False, False),
+        (f"{FOLLOWS}{LEADS}{STEPS}Error: no worker\n", True, False),
+        ("Error: no data folder\n", True, False),
+        (OTHER, True, False),
+    ],
+)
+def test_the_race_with_the_election_is_recognised_in_any_words(log, may_exit, lost):
+    assert start_crash.lost_election_race(log, may_exit=may_exit) == lost
+
+
 def test_a_stack_is_that_of_the_first_goroutine():
     stack = start_crash.stack(OTHER + "\ngoroutine 2 [select]:\nmain.idle()\n\t/src/idle.go:1\n")
     assert stack[1:] == [FRAME, "main.init.func1 (main.go:319)"]
