@@ -105,16 +105,18 @@ class Wording:
         method, field, key = lookup
         async with self._learning:
             if (method, field) not in self._missing:
-                absent = str(uuid.uuid4())
-                answer = await self._error_of(method, **{field: absent})
-                # A manager that refuses every read teaches nothing. The filter keeps the longest list short.
-                only = {"node_id": absent} if method == "GetContainer" else {}
-                if await self._error_of(_LISTS[method], **only):
+                cause = await self._cause_if_missing(method, field)
+                # A manager that refuses every read, or a few in a row, teaches nothing. The filter keeps a list short.
+                only = {"node_id": str(uuid.uuid4())} if method == "GetContainer" else {}
+                if await self._error_of(_LISTS[method], **only) or cause != await self._cause_if_missing(method, field):
                     return False
-                if answer and errors.is_transient(answer) and not errors.is_unrecognised(answer):
-                    raise answer
-                self._missing[method, field] = _cause(answer, absent) if answer else None
+                self._missing[method, field] = cause
         return self._missing[method, field] == _cause(error, key)
+
+    async def _cause_if_missing(self, method: str, field: str) -> list[str] | None:
+        absent = str(uuid.uuid4())
+        answer = await self._error_of(method, **{field: absent})
+        return _cause(answer, absent) if answer else None
 
     async def _error_of(self, method: str, **fields: str) -> WarrenError | None:
         """Return the error with which the manager answers a call. Raises WarrenError if no answer comes."""

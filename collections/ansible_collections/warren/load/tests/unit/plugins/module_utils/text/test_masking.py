@@ -43,7 +43,7 @@ def test_no_form_survives_and_nothing_changes_twice(text):
         "failed to create secret: rpc error: code = Unavailable",
         "failed to read secret: open /run/x: EOF",
         "invalid join token: token expired",
-        "cannot issue a token for worker: Raft is down",
+        "cannot issue a token for worker: Raft has stopped",
         "cannot fetch credentials: x509: unknown authority",
         "--token and --token-file exclude each other",
         "invalid join token for role worker",

@@ -407,7 +407,7 @@ def resetting_the_image(old, new):
         ),
         (
             storing(lambda old, new: new | {"env": {**old["env"], **new["env"]}} if old else new),
-            r"After an update of the env of .*, GetService returned env.REMOVED '\d+' instead of unset",
+            r"After an update of the env of .*, GetService returned .*env.REMOVED '\d+' instead of unset",
         ),
         (storing(resetting_the_image), "After an update of the env of .*, GetService returned image .*v0' instead of"),
         (
@@ -591,7 +591,7 @@ def test_a_refused_call_counts_even_if_other_canaries_finish(clean_up, refused, 
 
         async def answer(self, manager, method, request):
             self.calls += method == refused
-            if method == refused and self.calls in (2, 3):
+            if method == refused and self.calls in (2, 8):
                 raise status(code, "no")
             return await super().answer(manager, method, request)
 

@@ -59,7 +59,8 @@ def test_a_crash_while_nodes_are_restored_fails_the_run(run):
 
 
 @pytest.mark.parametrize(
-    ("line", "refused"), [("x509: certificate signed by unknown authority", True), ("Error: no authority", True), ("no route", False)]
+    ("line", "refused"),
+    [("x509: certificate signed by unknown authority", True), ("Error: no authority", True), ("no route", False)],
 )
 def test_only_a_join_that_warren_itself_gave_up_counts_as_refused(run, line, refused):
     tasks, crash = Tasks(run(SCENARIO)), CRASH | {"stack": [], "code": 1}
