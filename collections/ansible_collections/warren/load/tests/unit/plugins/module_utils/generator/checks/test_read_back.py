@@ -398,8 +398,8 @@ def resetting_the_image(old, new):
         (DeletesLater, "After DeleteService of wl-.*, GetService still found it"),
         (
             storing(lambda _old, new: without(new, "resources", "health_check", "ports")),
-            r"(After )?CreateService of .* returned resources.cpu_shares 0 instead of 1\d\d, and "
-            "health_check.type HTTP instead of EXEC, and ports.length 0 instead of 2",
+            r"(After )?CreateService of .* returned resources missing instead of set, "
+            "health_check missing instead of set, and ports.length 0 instead of 2",
         ),
         (
             storing(lambda old, new: without(new, "env") if old and old["image"] != new["image"] else new),
@@ -407,7 +407,7 @@ def resetting_the_image(old, new):
         ),
         (
             storing(lambda old, new: new | {"env": {**old["env"], **new["env"]}} if old else new),
-            r"After an update of the env of .*, GetService returned .*env.REMOVED '\d+' instead of unset",
+            r"After an update of the env of .*, GetService returned env.REMOVED '\d+' instead of unset",
         ),
         (storing(resetting_the_image), "After an update of the env of .*, GetService returned image .*v0' instead of"),
         (
