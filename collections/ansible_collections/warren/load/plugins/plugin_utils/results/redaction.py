@@ -24,11 +24,11 @@ from ..ansible_glue import ansible_compat
 from ..ansible_glue.ansible_compat import CallbackTaskResult, Play
 from ..ansible_glue.variables import EVALUATED, SERVICE_VALUES, hosts_in_use
 from ..paths import COLLECTION
-from ..settings.declarations import AB_ARGUMENTS, PREFIX, SHORT_NAMES
 
 DEPTH = 8  # how many levels of a nested variable are searched
 SKIPPED_VARIABLES = ("hostvars", "vars", "groups")  # variables not searched, because they only duplicate other data
-_PATH_ENDINGS = ("_dir", "_file", "_archive", "binary")  # of the settings that name a file or folder
+# The settings that name a file or folder, with their short names.
+_SETS_PATH = re.compile(r"warren_load_\w+_(dir|file|archive)|(warren_load_|base_|new_)?binary|(services|scenario|objectives)_file")
 
 _is_secret = functools.lru_cache(maxsize=16384)(is_secret)
 
@@ -117,10 +117,9 @@ def _names(task_vars: t.Mapping[str, object]) -> set[str]:
 
 def _paths(task_vars: t.Mapping[str, object]) -> set[str]:
     """Return the run's own files and folders, as they were given and in full. Reports and commands need them whole."""
-    names = (name for name in task_vars if name.startswith(PREFIX) or name in SHORT_NAMES or name in AB_ARGUMENTS)
-    given = [task_vars[name] for name in names if name.endswith(_PATH_ENDINGS)]
-    evaluated = tree_at(task_vars, f"{EVALUATED}.settings")
-    given += [value for key, value in evaluated.items() if key.split(" ")[-2].endswith(_PATH_ENDINGS)]
+    given = [task_vars[name] for name in task_vars if _SETS_PATH.fullmatch(name)]
+    evaluated = tree_at(task_vars, f"{EVALUATED}.settings")  # by "HOST NAME CHECKSUM"
+    given += [value for key, value in evaluated.items() if any(map(_SETS_PATH.fullmatch, key.split()))]
     given += [*texts_at(task_vars, "ansible_inventory_sources"), task_vars.get("playbook_dir"), COLLECTION, ".", "~"]
     paths = {str(path) for path in given if isinstance(path, (str, Path)) and path and "://" not in str(path)}
     paths |= {os.path.abspath(os.path.expanduser(path)) for path in paths}

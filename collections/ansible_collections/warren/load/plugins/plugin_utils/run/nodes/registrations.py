@@ -56,8 +56,8 @@ def _starts(run: Run) -> Iterator[tuple[str, Start]]:
         yield settings["manager_hosts"][0], Start("as a hybrid node", {"role": "hybrid"})
     for host in settings["worker_hosts"]:
         kept = run.state.surveyed.get(host, {}).get("processes", ()) if host in run.state.kept_workers else ()
-        for process in kept or [run.variables.of_host(host, "worker_start") or {}]:
-            labels = process.get("labels") or {}
+        started = run.variables.of_host(host, "worker_start") or {}
+        for labels in [process.get("labels", {}) for process in kept] or [started.get("labels") or {}]:
             if labels.get("role") == "worker" and "memory" in labels:
                 cpu, memory = int(labels["cpu"]), int(labels["memory"])
                 fields = {"role": "worker", "cpu_cores": cpu, "memory_bytes": memory << 30}
