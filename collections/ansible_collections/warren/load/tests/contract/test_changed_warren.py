@@ -253,7 +253,7 @@ def test_a_stale_get_is_a_wrong_reply(tmp_path):
     assert failed(results) == {"wrong-replies"}
     for example in results["measurements"]["replies"]["examples"]:
         assert example.startswith("GetContainer ")
-        assert example.endswith("with actual_state 'pending', but the list has 'running'")
+        assert "unlike the list, with actual_state 'pending' instead of 'running'" in example
 
 
 def test_services_that_come_back_are_lost_deletes(tmp_path):

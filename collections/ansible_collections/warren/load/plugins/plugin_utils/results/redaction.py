@@ -28,7 +28,7 @@ from ..paths import COLLECTION
 DEPTH = 8  # how many levels of a nested variable are searched
 SKIPPED_VARIABLES = ("hostvars", "vars", "groups")  # variables not searched, because they only duplicate other data
 # The settings that name a file or folder, with their short names.
-_SETS_PATH = re.compile(r"warren_load_\w+_(dir|file|archive)|(warren_load_|base_|new_)?binary|(services|scenario|objectives)_file")
+_SETS_PATH = re.compile(r"warren_load_(\w+_)?(dir|file|archive|binary)|(base|new)_binary|(services|scenario)_file")
 
 _is_secret = functools.lru_cache(maxsize=16384)(is_secret)
 

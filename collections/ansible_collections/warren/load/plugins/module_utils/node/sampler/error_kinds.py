@@ -38,7 +38,9 @@ _CAUSES = {
     EXITED: "process already finished: not found",
     NOT_DELETED: f"cannot delete running task {_ID}: failed precondition",
 }
-_KINDS = {kind: re.compile(f"{_CALL}(?:{cause})$") for kind, cause in _CAUSES.items()}
+# These causes are containerd's answers to one kind of call, so Warren's own words before them do not matter.
+_TELLING = (EXITED, NOT_DELETED)
+_KINDS = {kind: re.compile(f"{': ' if kind in _TELLING else _CALL}(?:{cause})$") for kind, cause in _CAUSES.items()}
 _PULL = re.compile(r"(?i)\bpull")
 
 

@@ -52,7 +52,7 @@ def changes(events, wanted=2):
         (RUNNING, (0, 0, 0, 0)),
         (REPLACED, (1, 1, 1, 1)),
         ([*RUNNING, polled(10, 0, "1", "2")], (2, 2, 0, 2)),
-        ([*RUNNING, polled(10, 1), polled(11, 2)], (1, 1, 0, 1)),
+        ([*RUNNING, polled(10, 1), polled(11, 2)], (1, 0, 0, 1)),
         ([*RUNNING, came(10, "3"), polled(11, 3), polled(12, 2, "3")], (1, 1, 1, 0)),
         ([*RUNNING, {"t": 9, "event": "delete", "ids": ["a"]}, polled(10, 0, "1", "2")], (0, 0, 0, 0)),
         ([*created(), came(2, "1", "2"), polled(3, 1), polled(4, 2)], (0, 0, 0, 0)),
@@ -61,6 +61,12 @@ def changes(events, wanted=2):
 )
 def test_containers_must_stay_the_same(events, expected):
     assert changes(events) == expected
+
+
+def test_a_record_that_is_pending_again_has_not_ended():
+    found = check([*RUNNING, polled(10, 0), polled(11, 2)], {"a": 2}, 50)
+    assert (found.containers_ended, found.containers_lapsed) == (0, 2)
+    assert found.examples["containers"][0].endswith("but 2 stopped being listed as running")
 
 
 @pytest.mark.parametrize(

@@ -275,7 +275,7 @@ async def stale_get(warren, method, request=None, timeout=10.0):
             lambda record: record.resources.ClearField("memory_reservation_bytes"),
             "resources.memory_reservation_bytes 0",
         ),
-        (lambda record: record.ClearField("restart_policy"), "restart_policy.condition ''"),
+        (lambda record: record.ClearField("restart_policy"), "restart_policy missing"),
         (lambda record: setattr(record, "image", "other"), "image 'other'"),
     ],
 )

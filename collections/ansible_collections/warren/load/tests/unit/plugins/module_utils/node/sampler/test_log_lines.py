@@ -244,3 +244,12 @@ def test_a_long_line_counts_in_full_and_is_classified_by_its_start():
     for start in ("Error: ", "x", "xx"):
         counts.add((start + "ä" * 100_000).encode())
     assert (counts.counts["error"], counts.unreadable, counts.row()["longest"]["bytes"]) == (1, 0, 200_007)
+
+
+def test_what_containerd_and_grpc_said_is_recognised_behind_any_words():
+    task, counts = "3e010082-36fd-4c3e-b6cc-b51fd3ecc6bc", log_lines.LevelCounts()
+    counts.add(f"Error: cannot discard {task}: cannot delete running task {task}: failed precondition".encode())
+    counts.add(b"no news: rpc error: code = ResourceExhausted desc = grpc: received message larger than max")
+    counts.add(b"10:00 INF retrying after rpc error: code = Unknown")
+    assert [key.kind for key in counts.error_groups] == ["not-deleted", ""]
+    assert counts.counts["error"] == 2

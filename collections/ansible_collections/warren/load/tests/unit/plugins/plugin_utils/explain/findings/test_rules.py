@@ -130,7 +130,7 @@ def judged_as(scenario):
 def test_a_tick_that_takes_longer_than_a_tick_is_told():
     def told(duration):
         rows = [{"t": 0.0, "duration": 0.2}, {"t": 5.0, "duration": duration}]
-        burst = {"await": {"expected": 50, "scheduler": {"ticks": 2, "largest": 30, "rows": rows}}}
+        burst = {"await": {"expected": 50, "unscheduled": 0, "scheduler": {"ticks": 2, "largest": 30, "rows": rows}}}
         return sentences(burst, run={"phases": fold(built_in_steps("scheduler-burst"), {}, {})["phases"]})
 
     placed = "The scheduler placed 50 containers in 2 ticks, 30 of them in the busiest tick."
