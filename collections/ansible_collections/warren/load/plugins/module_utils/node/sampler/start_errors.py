@@ -26,6 +26,7 @@ _STEP = r"(?:pull|fetch|unpack|creat|start|launch|run|spawn|mount|prepar)(?:e|n?
 _FAILED_STEP = re.compile(rf"\b(?:{_FAILED} (?:\w+ )?{_STEP}|{_STEP} (?:[^\s:]+ ){{0,3}}(?:failed|error))\b")
 _SUBJECT = re.compile(r"\b(?:task|container|image)\b")
 _CONTAINERD = re.compile(r"failed to (?:resolve reference|create shim|start shim)|oci runtime (?:create|start)")
+_CONTAINERD_STOP = re.compile(r"cannot (?:delete|kill) (?:running task|a deleted process)|process already finished")
 _TROUBLE = re.compile(rf"(?<!\S)(?:{_FAILED}|denied|refused|no such|not found)\b")
 # What else a node does with containers. A hybrid node's log also has the manager's lines.
 _OTHER_WORK = re.compile(
@@ -51,7 +52,8 @@ class StartErrors:
         text = ": ".join(filter(None, (message, error)))
         lowered, ids = text.lower(), untrusted.UUID.findall(line)
         action, _colon, cause = lowered.removeprefix("warning: ").removeprefix("error: ").partition(": ")
-        if not _CONTAINERD.search(lowered) and _OTHER_WORK.search(f"{component} {action}"):
+        is_other_work = _OTHER_WORK.search(f"{component} {action}") or _CONTAINERD_STOP.search(cause)
+        if is_other_work and not _CONTAINERD.search(lowered):
             return False
         certain = bool(
             _CONTAINERD.search(lowered) or (_FAILED_STEP.search(lowered) and (ids or _SUBJECT.search(lowered)))

@@ -181,6 +181,15 @@ def test_a_hybrid_node_that_got_no_token_is_retried(run: Run, tmp_path: Path) ->
     assert (result["_starts"], result["running"]) == ({"attempts": 2, "known_panics": 1}, True)
 
 
+@pytest.mark.parametrize(("times", "known"), [(2, 2), (3, 0)])
+def test_an_exit_in_other_words_is_known_once_a_retry_succeeds(
+    run: Run, tmp_path: Path, times: int, known: int
+) -> None:
+    exiting = panics.crashing(tmp_path / "starts", times, f"{panics.FOLLOWS}Error: no pass yet\n", code=1)
+    result = run(argv=[*exiting, sys.executable, "-c", CODE, "init"], ready_pattern="ready", _panic_retries=2)
+    assert result["_starts"] == {"attempts": 3, "known_panics": known}
+
+
 def test_a_port_in_use_is_no_crash(run: Run) -> None:
     assert run(argv=["echo", "Error: bind: address already in use"], ready_pattern="never")["_crash"] is None
 

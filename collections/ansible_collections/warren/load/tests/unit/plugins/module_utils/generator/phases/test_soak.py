@@ -209,7 +209,7 @@ def test_a_stop_that_a_parallel_step_journals_after_the_service_was_forgotten_co
         reporter.event(events.RecordsChanged(at=ran_at + 1, of={first.id: 1}))
         reporter.event(events.RecordsChanged(at=ran_at + 2, of={first.id: 2}))
     measured, _told, _run = judged(warren, tmp_path / "late", (tmp_path / "journal.jsonl").read_bytes())
-    assert measured.invariants.containers_ended == 1
+    assert measured.invariants.containers_lapsed == 1
 
 
 def test_one_old_leak_does_not_show_that_warren_leaves_all_records(tmp_path, virtual_clock):
