@@ -40,7 +40,8 @@ _PROSE = (
 # In `cannot get secret: permission denied`, a sentence ends in the noun, and Go's way to wrap an error adds the cause.
 # A single word may be the secret itself, also before a preposition.
 _NO_ERROR = (
-    r"(?!(?-i:(?<=[A-Za-z] )(?:secret|token|credential)s?(?: for [\w-]{1,40})?: (?:EOF\b|(?:x509|tls|raft|bolt): "
+    r"(?!(?-i:(?<=[A-Za-z] )(?:secret|token|credential)s?(?: for [\w-]{1,40})?: (?:(?:x509|tls|raft|bolt): "
+    r"|(?:EOF|denied|empty|expired|invalid|missing|timeout|unknown)(?!\S)"
     r"|[A-Za-z][a-z']{0,14} (?!(?:and|at|by|for|from|in|is|of|on|to|was|with)\b)(?:[A-Za-z]{2,15}\b(?!=)|/))))"
 )
 _NOT_HARMLESS = rf"""(?![ \t"'\\]{{0,200}}\(removed\)|(?:null|none|true|false)\b|{_PROSE})"""

@@ -43,6 +43,7 @@ def test_no_form_survives_and_nothing_changes_twice(text):
         "failed to create secret: rpc error: code = Unavailable",
         "failed to read secret: open /run/x: EOF",
         "invalid join token: token expired",
+        "invalid token: expired",
         "cannot issue a token for worker: Raft has stopped",
         "cannot fetch credentials: x509: unknown authority",
         "--token and --token-file exclude each other",
@@ -73,6 +74,7 @@ def test_what_is_no_secret_is_kept(text):
     "text",
     [
         "invalid token: swordfish",
+        "invalid token: expired-swordfish",
         "using secret: swordfish for the login",
         "using secret: swordfish user=bob",
         "invalid token: swordfish9 given twice",
