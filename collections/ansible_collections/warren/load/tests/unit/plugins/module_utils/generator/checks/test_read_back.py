@@ -398,8 +398,8 @@ def resetting_the_image(old, new):
         (DeletesLater, "After DeleteService of wl-.*, GetService still found it"),
         (
             storing(lambda _old, new: without(new, "resources", "health_check", "ports")),
-            r"(After )?CreateService of .* returned resources.cpu_shares 0 instead of 1\d\d, and "
-            "health_check.type HTTP instead of EXEC, and ports.length 0 instead of 2",
+            r"(After )?CreateService of .* returned resources missing instead of set, "
+            "health_check missing instead of set, and ports.length 0 instead of 2",
         ),
         (
             storing(lambda old, new: without(new, "env") if old and old["image"] != new["image"] else new),
@@ -591,7 +591,7 @@ def test_a_refused_call_counts_even_if_other_canaries_finish(clean_up, refused, 
 
         async def answer(self, manager, method, request):
             self.calls += method == refused
-            if method == refused and self.calls in (2, 3):
+            if method == refused and self.calls in (2, 8):
                 raise status(code, "no")
             return await super().answer(manager, method, request)
 
