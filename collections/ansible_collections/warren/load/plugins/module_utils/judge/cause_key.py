@@ -5,52 +5,56 @@
 
 from __future__ import annotations
 
-import dataclasses
 import re
+import typing as t
 from collections.abc import Sequence
 
 from ..records.measurements.tree import Measurements
 from .cause_evidence import Miss
 
 
-@dataclasses.dataclass(frozen=True)
-class CauseKey:
-    """is_shared_by() compares the causes of any two problems. explains() also knows a problem's effects."""
+class CauseKey(t.NamedTuple):
+    name: str = ""
+    """What went wrong: the ids of the main miss and of the finding that restates it, or the text of an error.
 
-    judgement: str
-    """The id of the main miss."""
-    finding: str
-    """The id of the finding that restates it."""
-    signs: frozenset[str]
-    """What tells two causes of one miss apart, such as the place of a panic."""
-    misses: Sequence[Miss]
+    A key without one resembles no other.
+    """
+    signs: frozenset[str] = frozenset()
+    """What tells two causes of that apart: the site of a crash, the refused RPCs or the wrong fields."""
+    covers: frozenset[str] = frozenset()
+    """Its signs, and those of its effects."""
+    misses: Sequence[Miss] = ()
     """The main miss, and then its effects."""
-    changed: Sequence[int]
+    changed: Sequence[int] = ()
     """The indexes of the services whose containers changed."""
-    example: int | None
+    example: int | None = None
     """The index of the service that shows the main miss, unless a known defect may have hit that one."""
 
-    def is_shared_by(self, other: CauseKey) -> bool:
-        is_alike = (self.judgement, self.finding, self.signs) == (other.judgement, other.finding, other.signs)
-        return is_alike and self.explains(other)
+    def resembles(self, earlier: CauseKey, *, does_more: bool) -> bool:
+        """Return whether only its signs can tell it from an earlier problem.
 
-    def explains(self, later: CauseKey) -> bool:
-        """Return whether the problem of a run that does more only repeats this one, or one of its effects."""
-        miss = later.misses[0]
-        if later.signs and self.signs.isdisjoint(later.signs):
-            return False
-        if self.misses[0].family == miss.family == "containers" and self.changed and later.example is not None:
-            return later.example in self.changed and any(own.topic == miss.topic for own in self.misses)
-        return any(own.name == miss.name for own in self.misses)
+        A run that does more than the earlier one may also show just one of that problem's effects.
+        """
+        is_same = self.name == earlier.name != ""
+        if not (self.misses and earlier.misses and (is_same or does_more)):
+            return is_same
+        miss = self.misses[0]
+        if earlier.misses[0].family == miss.family == "containers" and earlier.changed and self.example is not None:
+            return self.example in earlier.changed and any(own.topic == miss.topic for own in earlier.misses)
+        return any(own.name == miss.name for own in earlier.misses)
 
 
-def signs_of(miss: Miss, measurements: Measurements) -> frozenset[str]:
-    """Return the wrong fields or the refused RPCs of a miss. The sign of a crash is its crash_site()."""
+def signs_of(miss: Miss, measurements: Measurements) -> Sequence[str]:
+    """Return the refused RPCs of a miss, or its wrong fields, or else the RPCs of its wrong replies."""
     if miss.name == "calls-refused":
-        return frozenset(row.method for row in measurements.rpcs.rows if row.refused)
-    return frozenset(measurements.replies.fields if miss.name == "wrong-replies" else ())
+        return [row.method for row in measurements.rpcs.rows if row.refused]
+    return (measurements.replies.fields or measurements.replies.methods) if miss.name == "wrong-replies" else ()
 
 
 def crash_site(stack: Sequence[str]) -> str:
-    """Return what crashes with one cause share: the innermost frame, or else the message without its numbers."""
-    return stack[1] if stack[1:] else re.sub(r"\d\w*", "", "".join(stack))
+    """Return what crashes with one cause share: the innermost frame of Warren's own code.
+
+    Without one, it is the innermost frame, or else the message without its numbers.
+    """
+    # CrashParser gives only a library's file its folder.
+    return min(stack[1:], key=lambda frame: "/" in frame, default=re.sub(r"\d\w*", "", "".join(stack)))

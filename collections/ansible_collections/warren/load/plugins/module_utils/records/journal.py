@@ -93,7 +93,7 @@ def read(path: str | os.PathLike[str], damaged: Callable[[str], None] | None = N
     Any other line is passed to ``damaged`` with the field that is wrong, and counts as missing evidence. Code that
     replays the events therefore catches no exceptions, so a bug in it cannot silently drop evidence.
     """
-    return intact(migrate(_parse(Path(path), damaged)), damaged)
+    return intact(migrate(_parse(_texts(Path(path)), damaged)), damaged)
 
 
 class Tail:
@@ -131,9 +131,9 @@ def intact(lines: Iterable[Line], damaged: Callable[[str], None] | None = None) 
                 damaged(f"{damage} in {json.dumps(line)}")
 
 
-def of_texts(texts: Iterable[bytes]) -> Iterator[Event]:
+def of_texts(texts: Iterable[bytes], unreadable: Callable[[str], None] | None = None) -> Iterator[Event]:
     """Yield the intact events in the lines of a journal, in today's shape."""
-    return intact(migrate(filter(None, map(_decode, texts))))
+    return intact(migrate(_parse(texts, unreadable)))
 
 
 def _event_of(line: Line) -> Event:
@@ -146,8 +146,8 @@ def _event_of(line: Line) -> Event:
     return event
 
 
-def _parse(path: Path, unreadable: Callable[[str], None] | None) -> Iterator[Line]:
-    for text in _texts(path):
+def _parse(texts: Iterable[bytes], unreadable: Callable[[str], None] | None) -> Iterator[Line]:
+    for text in texts:
         if (line := _decode(text)) is not None:
             yield line
         elif unreadable is not None and text.strip():

@@ -30,6 +30,12 @@ MIN_SIZES = 4  # minimum number of distinct sizes: three for the fit's parameter
 MIN_ERROR = 0.01  # floor for the relative error, because a few points can fit a curve by chance
 MAX_LINEAR_EXPONENT = 1.1  # the highest exponent that still counts as linear
 MIN_RISE = 1.5  # factor by which a measurement must have grown to be called superlinear
+MAX_SPAN = 10  # a prediction whose bounds differ by a larger factor says nothing
+
+
+def is_telling(low: float | None, high: float | None) -> bool:
+    """Return whether a prediction with this interval is worth showing."""
+    return low is not None and high is not None and 0 < high <= MAX_SPAN * low
 
 
 @dataclasses.dataclass(frozen=True)

@@ -57,8 +57,8 @@ class Change:
 
     @property
     def difference(self) -> float | None:
-        """The absolute change in the measure's unit, or None if the measure is compared by ratio."""
-        return None if self.scale is None else (self.percent or 0.0) * self.scale / 100
+        """The absolute change in the measure's unit, or None if it is unknown or a ratio is compared."""
+        return None if self.scale is None or self.percent is None else self.percent * self.scale / 100
 
     @property
     def worst_loss(self) -> float:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Iterable, Iterator
 
+from ...module_utils.judge.cause_key import crash_site
 from ..measure.processes import start_crashes
 from ..results.model import Results
 from .sets import RunSet
@@ -26,6 +27,10 @@ class ComparedCrash(t.NamedTuple):
     title: str
     lines: list[str]
 
+    @property
+    def site(self) -> str:
+        return crash_site(self.stack) or self.what
+
 
 def crashed_at_start(runs: RunSet) -> bool:
     """Return whether the program crashed at start-up, other than by the known panic or a full disk."""
@@ -35,11 +40,11 @@ def crashed_at_start(runs: RunSet) -> bool:
 
 def stacks(sides: Iterable[tuple[str, RunSet]]) -> list[CrashStack]:
     """Return each side's different crashes, at start-up or later."""
-    distinct: dict[tuple[str, ...], CrashStack] = {}
+    distinct: dict[tuple[str, str], CrashStack] = {}
     for side, runs in sides:
         for document in (*runs.broken, *runs.documents):
-            for _what, stack, title, lines in of_run(document):
-                distinct.setdefault((side, *(stack[1:] or [title])), CrashStack(side=side, title=title, lines=lines))
+            for crash in of_run(document):
+                distinct.setdefault((side, crash.site), CrashStack(side=side, title=crash.title, lines=crash.lines))
     return list(distinct.values())
 
 

@@ -32,7 +32,7 @@ from ...module_utils.records.figures import Figure
 from ...module_utils.records.measurements.capacity import CapacityResult, Growth, SizeFailure, SizeRow
 from ...module_utils.records.measurements.resources import Resources
 from ...module_utils.records.measurements.tree import Measurements
-from ...module_utils.stats.growth import MIN_SIZES
+from ...module_utils.stats.growth import MIN_SIZES, is_telling
 from ...module_utils.stats.starvation import is_starved
 from ...module_utils.text.units import clock, number, pluralize, quantity, truncate_list
 from ..display.blocks import Fact, Table
@@ -412,8 +412,10 @@ def _growth_text(growth: Mapping[str, Growth]) -> str:
 
 def _estimate_texts(estimates: Mapping[str, Figure]) -> Iterator[str]:
     for name, figure in estimates.items():
-        if figure.value is not None:
+        if figure.value is not None and is_telling(figure.low, figure.high):
             yield f"{NAMES[name]} {quantity(figure.value, figure.unit)} ({_interval_text(figure)})"
+        elif figure:
+            yield f"{NAMES[name]}: cannot tell from the sizes that held"
 
 
 def _interval_text(figure: Figure) -> str:

@@ -31,7 +31,9 @@ def _section(document: Results) -> Iterator[Entry]:
     if steps := kills(document["measurements"]):
         yield "Killed Containers"
     for key, step in steps.items():
-        killed, unreplaced = step.killed or 0, step.unreplaced or 0
+        killed, unreplaced = step.killed, step.unreplaced
+        if killed is None or unreplaced is None:
+            continue
         time_text = f"{'after' if unreplaced else 'within'} {read(step.time)}s"
         yield main_fact(key if len(steps) > 1 else "Replaced", f"{killed - unreplaced} of {killed} {time_text}")
 

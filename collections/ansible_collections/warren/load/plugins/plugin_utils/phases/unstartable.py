@@ -26,9 +26,9 @@ from .step import Step, StepOptions
 
 def _section(document: Results) -> Iterator[Entry]:
     step = document["measurements"].unstartable
-    if (overdue := step.overdue) is None:
+    overdue, reported = step.overdue, step.reported
+    if overdue is None or reported is None:
         return
-    reported = step.reported or 0
     yield "Containers That Cannot Start"
     yield main_fact("Reported", f"{reported} of {reported + overdue} within {read(step.timeout)}s")
 

@@ -21,7 +21,7 @@ from ..series.record import Series
 from .answers import Answer, answers
 from .failures import failures
 from .machine_needs import named
-from .part_problems import merged, of_part, with_one_command
+from .part_problems import by_cause, merged, of_part, with_one_command
 from .part_results import PartResult, no_cluster_came_up, read_part, spoiled_parts
 from .parts import POWER_CUT, Qualification
 from .scores import FAILED, NOT_TESTED, PASSED, RowState, Score, scores
@@ -44,10 +44,10 @@ def judge(series: Series, plan: Qualification) -> OverallVerdict:
     unstarted = {part.name for part in plan.parts} - {part.name for part in parts}
     for name, reason in spoiled_parts(parts).items():
         plan = plan.without(name, reason) if name in unstarted else plan
-    failed = failures(parts)
-    rows = scores(plan, parts, failed)
+    causes = by_cause(parts)
+    rows = scores(plan, parts, list(failures(causes)))
     found = answers(plan, parts)
-    problems = [*merged(parts, failed, series.command), *_gaps(parts, rows, found, series.command)]
+    problems = [*merged(parts, causes, series.command), *_gaps(parts, rows, found, series.command)]
     # The parts share a machine, so what made one of them invalid has disturbed the whole scorecard.
     order = worst_first(disturbed=True)
     problems = with_one_command(sorted(problems, key=lambda problem: order.index(problem.verdict)))

@@ -6,15 +6,16 @@
 from __future__ import annotations
 
 import dataclasses
+import typing as t
 from collections.abc import Iterator, Sequence
 
 from ...module_utils.text.units import all_of
 from ..report.command import repeating
 from ..report.model import Problem
+from ..report.wording import sentence
 from ..results.model import RunCommand
-from .failures import RowFailure
 from .part_results import PartResult
-from .parts import HYBRID, SERVICES, WORKER
+from .parts import HYBRID, LOAD, SERVICES, WORKER
 
 # For a part that fails alone: the part that differs least from it, and how.
 _CONTROLS = {
@@ -23,41 +24,58 @@ _CONTROLS = {
 }
 
 
+class Shown(t.NamedTuple):
+    """A problem of a part."""
+
+    part: PartResult
+    problem: Problem
+
+
+def by_cause(parts: Sequence[PartResult]) -> list[list[Shown]]:
+    """Group the problems of all parts by their cause. The first of a group is the one that the scorecard shows."""
+    groups: list[list[Shown]] = []
+    for part in parts:
+        earlier = [(group[0].problem.cause_key, _does_more(part.name, group[0].part.name), group) for group in groups]
+        for problem in part.problems:
+            key = problem.cause_key
+            alike = [(other.covers, group) for other, more, group in earlier if key.resembles(other, does_more=more)]
+            new_signs = key.signs.difference(*(covered for covered, _group in alike))
+            if alike and not new_signs:
+                min(alike, key=lambda pair: key.signs.isdisjoint(pair[0]))[1].append(Shown(part, problem))
+            else:
+                groups.append([Shown(part, _led_by(new_signs, problem) if alike else problem)])
+    return groups
+
+
+def _does_more(part: str, earlier: str) -> bool:
+    return (earlier in (LOAD, SERVICES) and part not in (LOAD, SERVICES)) or (earlier, part) == (WORKER, HYBRID)
+
+
+def _led_by(signs: frozenset[str], problem: Problem) -> Problem:
+    """Return the problem under a title that no earlier part's problem has, if one of its findings gives one."""
+    new = [finding.sentence for finding in problem.findings if finding.sign in signs]
+    if problem.stack or not new:
+        return problem
+    evidence = [text for text in problem.evidence if text != new[0]]
+    return dataclasses.replace(problem, title=sentence(new[0]), brief=new[0].rstrip("."), evidence=evidence)
+
+
 def of_part(problem: Problem, part: str, command: RunCommand) -> Problem:
     """Return a copy of the problem with the part's name in its title, and with the command that repeats the part."""
     return dataclasses.replace(problem, title=f"{part}: {problem.title}", repeat=repeating(command, part=part))
 
 
-def merged(parts: Sequence[PartResult], failures: Sequence[RowFailure], command: RunCommand) -> Iterator[Problem]:
-    """Yield the problems of all parts. One that several parts have is yielded for the first, and names the others."""
-    by_cause: dict[object, list[tuple[Problem, str]]] = {}
-    firsts: list[Problem] = []
-    for part in parts:
-        for problem in part.problems:
-            origins = [failure.cause or failure for failure in failures if failure.problem is problem]
-            is_repeat = origins and all(origin.part is not part for origin in origins)
-            first = origins[0].problem if is_repeat else problem
-            first = next((other for other in firsts if _share_cause(other, first)), first)
-            firsts.append(first)
-            by_cause.setdefault(part.host_error or id(first), []).append((problem, part.name))
+def merged(parts: Sequence[PartResult], causes: Sequence[Sequence[Shown]], command: RunCommand) -> Iterator[Problem]:
+    """Yield one problem for each cause: that of the first part, which names the others."""
     green_parts = {part.name for part in parts if part.green}
-    for (problem, name), *others in by_cause.values():
-        if others:
-            names = all_of(list(dict.fromkeys(other_name for _problem, other_name in others)))
-            also = f"The {'parts' if others[1:] else 'part'} {names} failed in the same way."
-            yield of_part(dataclasses.replace(problem, effects=[*problem.effects, also]), name, command)
-        elif name in _CONTROLS and problem.verdict == "fail" and _CONTROLS[name][0] in green_parts:
-            control, difference = _CONTROLS[name]
-            also = f"The part {control} passed with {difference}."
-            yield of_part(dataclasses.replace(problem, effects=[*problem.effects, also]), name, command)
-        else:
-            yield of_part(problem, name, command)
-
-
-def _share_cause(first: Problem, second: Problem) -> bool:
-    if first.verdict == second.verdict == "error":
-        return first.title == second.title
-    return bool(first.cause_key and second.cause_key and first.cause_key.is_shared_by(second.cause_key))
+    for (part, problem), *others in causes:
+        effects = list(problem.effects)
+        control, difference = _CONTROLS.get(part.name, ("", ""))
+        if names := list(dict.fromkeys(other.part.name for other in others)):
+            effects.append(f"The {'parts' if names[1:] else 'part'} {all_of(names)} failed in the same way.")
+        elif problem.verdict == "fail" and control in green_parts:
+            effects.append(f"The part {control} passed with {difference}.")
+        yield of_part(dataclasses.replace(problem, effects=effects), part.name, command)
 
 
 def with_one_command(problems: Sequence[Problem]) -> list[Problem]:

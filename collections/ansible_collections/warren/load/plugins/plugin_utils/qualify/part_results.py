@@ -11,6 +11,7 @@ from pathlib import Path
 
 from ...module_utils.api.known_defects import DEFECTS, NOT_TESTED
 from ...module_utils.judge.blame import NO_LIMITS
+from ...module_utils.judge.cause_key import CauseKey
 from ...module_utils.judge.cause_table import MATTER_OF_DEGREE
 from ...module_utils.judge.causes import Causes
 from ...module_utils.judge.model import Judgement, RunVerdict
@@ -96,13 +97,14 @@ def read_part(series: Series, attempt: Attempt) -> PartResult:
             run = excuse(document)
             judgement = run.document["judgement"]
             if attempt.side in (*WITH_CONTAINERS, *DEFECTS) and (lack := _host_error(run.document)):
-                unjudged = Problem("not judged", wording.sentence(lack, capital=True))
+                unjudged = Problem("not judged", wording.sentence(lack, capital=True), cause_key=CauseKey(lack))
                 return PartResult(attempt.side, "not judged", False, attempt.seconds, [unjudged], run, folder, lack)
             if attempt.side in DEFECTS and _only_lacks_other_evidence(attempt.side, run.document):
                 return PartResult(attempt.side, "pass", True, attempt.seconds, (), run, folder)
             problems = run_problems(run.document)
             if not (problems or judgement["green"]):
-                problems = (Problem(judgement["verdict"], wording.sentence(wording.verdict_parts(run.document)[1])),)
+                reason = wording.sentence(wording.verdict_parts(run.document)[1])
+                problems = (Problem(judgement["verdict"], reason, cause_key=CauseKey(reason)),)
             part = PartResult(
                 attempt.side, judgement["verdict"], judgement["green"], attempt.seconds, problems, run, folder
             )
@@ -111,7 +113,7 @@ def read_part(series: Series, attempt: Attempt) -> PartResult:
         error = error or str(damage)
     title, command = shell.split_error(error)
     log = series.log(series.attempts.index(attempt), attempt.side)
-    problem = Problem("error", title, effects=[f"Its output is in {display_path(log)}."])
+    problem = Problem("error", title, effects=[f"Its output is in {display_path(log)}."], cause_key=CauseKey(title))
     if command:
         problem = dataclasses.replace(problem, advice="Run", command=command)
     return PartResult(attempt.side, "error", False, attempt.seconds, [problem])

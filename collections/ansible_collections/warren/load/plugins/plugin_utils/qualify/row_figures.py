@@ -9,8 +9,10 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 
 from ...module_utils.api.known_defects import ABSENT, LOST_UPDATES
 from ...module_utils.records.measurement import value_of
+from ...module_utils.records.measurements.processes import Retained
 from ...module_utils.records.measurements.tree import Measurements
 from ...module_utils.text.units import number, pluralize
+from ..measure.containers.record_fates import record_fates
 from ..measure.containers.rollouts import rollouts
 from ..measure.faults.write_check import met_deletes
 from ..measure.processes import kept
@@ -73,11 +75,10 @@ def replicas(runs: Runs) -> str:
 
 
 def scale(runs: Runs) -> str | None:
-    steps = [step for step in rollouts(runs[0]).values() if "images" not in step]
-    if not steps:
+    times = [step.time.value for step in rollouts(runs[0]).values() if "images" not in step]
+    if not (measured := [seconds for seconds in times if seconds is not None]):
         return None
-    slowest = max(steps, key=lambda step: step.time.value or 0.0)
-    return f"{pluralize(len(steps), 'resize')}, each within {_seconds(slowest.time.value)}"
+    return f"{pluralize(len(measured), 'resize')}, each within {_seconds(max(measured))}"
 
 
 def updated(runs: Runs) -> int:
@@ -88,10 +89,13 @@ def update(runs: Runs) -> str | None:
     step = runs[0].rolling_update
     if not step:
         return None
-    down = f"{step.services_down.value or 0:.0f} of {pluralize(step.services or 0, 'service')} had downtime"
+    seconds = _seconds(step.time.value)
+    texts = [f"{step.updated} replaced{f' in {seconds}' if seconds else ''}"] if step.updated is not None else []
     if step.unconverged:
-        down = f"then gave up on {pluralize(step.unconverged, 'service')}; {down}"
-    return f"{step.updated} replaced in {_seconds(step.time.value)}, {down}"
+        texts.append(f"then gave up on {pluralize(step.unconverged, 'service')}")
+    if step.services and (down := step.services_down.value) is not None:
+        texts.append(f"{down:.0f} of {pluralize(step.services, 'service')} had downtime")
+    return ", ".join(texts)
 
 
 def deleted(runs: Runs) -> int:
@@ -99,7 +103,8 @@ def deleted(runs: Runs) -> int:
 
 
 def deletes(runs: Runs) -> str:
-    left_behind = [count for run in runs if (count := run.cleanup.containers_left_behind) is not None]
+    counts = ((run.cleanup.containers_left_behind, record_fates(run, "cleanup")) for run in runs)
+    left_behind = [count - fates.forgotten for count, fates in counts if count is not None]  # not by hollow workers
     stayed = f", {pluralize(sum(left_behind), 'container record')} stayed" if left_behind else ""
     return f"{pluralize(deleted(runs), 'service')} deleted{stayed}"
 
@@ -122,8 +127,9 @@ def dead_containers(runs: Runs) -> str | None:
 
 
 def life_cycle(runs: Runs) -> str:
-    exits = f"{exits_seen(runs)} of {pluralize(killed(runs), 'exit')}"
-    return f"started {running(runs)}, stopped {stopped(runs)}, {exits} seen with the right state"
+    wrong = total(runs, lambda run: run.kill_containers.misreported)
+    exits = f"{pluralize(exits_seen(runs), 'exit state')} checked, {wrong} wrong"
+    return f"started {running(runs)}, stopped {stopped(runs)}, {exits}"
 
 
 def real_worker(runs: Runs) -> str:
@@ -172,8 +178,7 @@ def outage_too_short(by_part: Mapping[str, Measurements]) -> str:
     loss = by_part.get(WORKER_LOSS, Measurements()).loss
     if loss.undetected:
         return "the build did not mark a dead worker down"
-    detection = loss.detection.low or 0.0
-    if detection > outage_seconds:
+    if (detection := loss.detection.low) is not None and detection > outage_seconds:
         return f"it lasted {outage_seconds:.0f} s, but the build took {detection:.0f} s to mark a worker down"
     return ""
 
@@ -207,8 +212,16 @@ def kept_counts(runs: Runs) -> str:
         for run, usages in sorted(counted, key=lambda pair: -pair[1][0].retained.kept)[:1]:
             retained, manager_count = usages[0].retained, len(kept.managers(run))
             coverage = f" ({len(usages)} of {manager_count} managers)" if len(usages) < manager_count else ""
-            texts.append(f"{unit} {retained.first:,} to {retained.last:,}{coverage}")
+            texts.append(f"{unit} {retained.first:,} to {retained.last:,}{_why_no_leak(retained)}{coverage}")
     return ", ".join(texts)
+
+
+def _why_no_leak(retained: Retained) -> str:
+    """Explain a rise of more than a tenth."""
+    rise = retained.last - retained.first
+    if retained.leaks or 10 * rise <= retained.first:
+        return ""
+    return " for new connections" if 10 * retained.kept <= retained.first else " without steady growth"
 
 
 def large_rise(by_part: Mapping[str, Measurements]) -> str:

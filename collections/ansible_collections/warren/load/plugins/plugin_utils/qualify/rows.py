@@ -21,7 +21,7 @@ class Count(t.NamedTuple):
 
 
 class Guarantee(t.NamedTuple):
-    """A guarantee of an orchestrator. It holds if all the objectives of ``proof`` pass in one of ``parts``.
+    """A guarantee of an orchestrator. It holds if all the objectives of ``proof`` pass in all its ``parts``.
 
     The key `scorecard` in objectives.yml says which misses fail it.
     """

@@ -163,7 +163,8 @@ def _result_text(row: Score) -> str:
         return row.reason if row.check in GUIDE else f"{NOT_TESTED}: {row.reason}"
     if row.judgement:
         level, target = row.judgement["level"], wording.limit_text(row.judgement, "target")
-        text = f"meets the target {target}" if level == "target" else f"{level}; the target is {target}"
+        rating = f"{level}, but tolerated" if row.state == PASSED and level in ("missed", "critical") else level
+        text = f"meets the target {target}" if level == "target" else f"{rating}; the target is {target}"
         return ", ".join(filter(None, (text, row.measured)))
     if row.state == KNOWN_DEFECT:
         return "; ".join(filter(None, (row.measured, f"{row.state}: {row.reason}")))

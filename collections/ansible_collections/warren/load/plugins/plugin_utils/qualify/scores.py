@@ -17,7 +17,8 @@ from ...module_utils.judge.model import Judgement
 from ...module_utils.records.measurements.tree import Measurements
 from ..report.wording import why_skipped
 from .excuses import Excused
-from .failures import RowFailure
+from .failures import RowFailure, check_failed_by
+from .machine_needs import named
 from .part_results import NO_CLUSTER, PartResult, no_cluster_came_up
 from .parts import LOAD, NAMES, SERVICES, Qualification
 from .rows import CHECKS, GUIDE, LEAKS, OTHERS, START, UPDATES, Guarantee, check_of_defect
@@ -27,6 +28,7 @@ PASSED: t.Final = "passed"
 FAILED: t.Final = "failed"
 KNOWN_DEFECT: t.Final = "known defect"
 NOT_TESTED: t.Final = "not tested"
+_WORST_FIRST = ("fail", "invalid", "inconclusive", "pass", "not judged")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -45,10 +47,20 @@ class Score:
     """What a row that did not fail has measured."""
 
 
+class _Gap(t.NamedTuple):
+    """Why a part did not pass a row."""
+
+    reason: str
+    owed: bool = True
+    """Whether it was meant to decide the row."""
+    feeds: bool = True
+    """False if the row's objectives do not apply to the part, which then has no say in it."""
+
+
 def scores(plan: Qualification, parts: Sequence[PartResult], failures: Sequence[RowFailure]) -> list[Score]:
     """Return the rows. If the user chose some parts, the rows that those say nothing about are left out."""
     checks = sorted((*GUIDE, *CHECKS), key=lambda check: check is not START)
-    rows = [_with_figures(_score(check, plan, parts, failures), parts) for check in checks]
+    rows = [_score(check, plan, parts, failures) for check in checks]
     if no_cluster_came_up(parts):
         rows = [row if row.state == FAILED else Score(row.check, NOT_TESTED, NO_CLUSTER) for row in rows]
     chosen = {*(plan.only or NAMES), *(name for part in parts for name in part.names)}
@@ -59,12 +71,8 @@ def _parts_of(check: Guarantee, parts: Sequence[PartResult]) -> list[PartResult]
     return [part for part in parts if not set(check.parts).isdisjoint(part.names)]
 
 
-def _with_figures(row: Score, parts: Sequence[PartResult]) -> Score:
-    if row.measured or row.state not in (PASSED, KNOWN_DEFECT):
-        return row
-    measuring_parts = [part for part in _parts_of(row.check, parts) if part.run]
-    if row.judgement and row.part:
-        measuring_parts = [row.part]
+def _with_figures(row: Score, proving_parts: Sequence[PartResult]) -> Score:
+    measuring_parts = [row.part] if row.judgement and row.part else proving_parts
     runs = [part.measurements for part in measuring_parts]
     uncounted = next((count for count in row.check.counts if not count.of(runs)), None)
     if uncounted and row.state == PASSED:
@@ -91,7 +99,7 @@ def _summary(failure: RowFailure) -> str:
 def _score(check: Guarantee, plan: Qualification, parts: Sequence[PartResult], failures: Sequence[RowFailure]) -> Score:
     check_parts = _parts_of(check, parts)
     targets = [row for part in check_parts for row in part.judgements if row["id"] == check.id and check in GUIDE]
-    target = min(targets, key=lambda row: row["verdict"] == "not judged", default=None)
+    target = min(targets, key=lambda row: _WORST_FIRST.index(row["verdict"]), default=None)
     if failure := next((failure for failure in failures if failure.check is check and not failure.cause), None):
         return Score(check, FAILED, _summary(failure), failure.part, judgement=target)
     for failure in failures:
@@ -103,21 +111,33 @@ def _score(check: Guarantee, plan: Qualification, parts: Sequence[PartResult], f
             return Score(check, NOT_TESTED, f"its misses are those of the row {cause.label}", failure.part)
     if obstacle := _obstacle(check, plan, check_parts):
         return Score(check, NOT_TESTED, obstacle)
-    gaps = [(part, _gap(check, part)) for part in check_parts]
-    proving_part = next((part for part, gap in gaps if gap is None), None)
-    if proving_part is None:
-        part, (reason, owed) = next(((part, gap) for part, gap in gaps if gap), (None, ("its part did not run", True)))
-        return Score(check, NOT_TESTED, reason, part, owed=owed, judgement=target)
-    part_by_defect = {
-        defect: part for part in reversed(parts) for defect in part.defects if check_of_defect(defect) is check
-    }
-    if defects := [name for name in known.DEFECTS if name in part_by_defect]:
-        return Score(check, KNOWN_DEFECT, ", ".join(defects), part_by_defect[defects[0]], defects)
+    gaps = [(part, gap) for part in check_parts if (gap := _gap(check, part))]
+    proving_parts = [part for part in check_parts if _gap(check, part) is None]
+    part_by_defect = {defect: part for part in reversed(parts) for defect in _defects_of(check, part)}
+    if proving_parts and (defects := [name for name in known.DEFECTS if name in part_by_defect]):
+        row = Score(check, KNOWN_DEFECT, ", ".join(defects), part_by_defect[defects[0]], defects)
+        # The figures of parts that did not see the defect would seem to deny it.
+        return _with_figures(row, proving_parts) if any(_defects_of(check, part) for part in proving_parts) else row
+    for part, gap in sorted(gaps, key=lambda pair: not pair[1].feeds):
+        if gap.feeds or not proving_parts:
+            return Score(check, NOT_TESTED, gap.reason, part, owed=gap.owed, judgement=target)
+    ran = {part.name for part in parts}
+    unrun = [part.name for part in plan.parts if part.name in check.parts and part.name not in ran]
+    if unrun or not proving_parts:
+        return Score(check, NOT_TESTED, f"the {named(unrun)} did not run", owed=not proving_parts, judgement=target)
     if reason := check.doubt(measurements_by_part(parts)):
         # answers.py decides whether a doubt about a known defect matters.
         doubted = next((part for part in check_parts if check.doubt(measurements_by_part([part])) == reason), None)
-        return Score(check, NOT_TESTED, reason, doubted or proving_part, owed=not check.defects)
-    return Score(check, PASSED, "", proving_part, judgement=target)
+        return Score(check, NOT_TESTED, reason, doubted or proving_parts[0], owed=not check.defects)
+    deciding = next((part for part in proving_parts if target in part.judgements), proving_parts[0])
+    return _with_figures(Score(check, PASSED, "", deciding, judgement=target), proving_parts)
+
+
+def _defects_of(check: Guarantee, part: PartResult) -> list[str]:
+    """Return the row's own defects that a part saw, and the others that excuse one of the row's misses in it."""
+    misses = part.run.misses if part.run and not set(check.parts).isdisjoint(part.names) else ()
+    own = [defect for defect in part.defects if check_of_defect(defect) is check]
+    return own + [defect for miss, defect in misses if _is_evidence_for(miss, check)]
 
 
 def measurements_by_part(parts: Sequence[PartResult]) -> dict[str, Measurements]:
@@ -131,37 +151,44 @@ def _obstacle(check: Guarantee, plan: Qualification, check_parts: Sequence[PartR
     return plan.obstacles.get(UPDATE, "") if check is UPDATES else ""
 
 
-def _gap(check: Guarantee, part: PartResult) -> tuple[str, bool] | None:
-    """Return None if the part decided the check, or else ``(reason, owed)``. ``owed`` is True if it should have."""
+def _gap(check: Guarantee, part: PartResult) -> _Gap | None:
+    """Return None if the part passed the row, apart from what known defects excuse."""
     if part.run is None:
-        return f"the part {part.name} was aborted", True
+        return _Gap(f"the part {part.name} was aborted")
     if part.host_error:
-        return f"this machine could not run the part {part.name}", True
+        return _Gap(f"this machine could not run the part {part.name}", feeds=False)
     if check is START:
-        return (f"the cluster of the part {part.name} did not come up", False) if part.never_came_up else None
+        return _Gap(f"the cluster of the part {part.name} did not come up", False) if part.never_came_up else None
     if reason := _why_skipped(check, part):
-        return reason, part.green
+        return _Gap(reason, part.green)
     excused = {cause_evidence.objective_id(miss) for miss, _defect in part.run.misses}
     judgements = [row for row in part.judgements if _is_evidence_for(row, check)]
+    gaps = []
     for name in dict.fromkeys([*check.proof, *map(cause_evidence.objective_id, judgements)]):
         rows = [row for row in judgements if cause_evidence.objective_id(row) == name]
-        row = next((row for row in rows if row["verdict"] != "pass"), None)
-        if row is None and (rows or name in excused):
-            continue
-        if row is None:
-            return f"the part {part.name} did not measure {name}", True
-        if row.get("disabled") or row.get("advisory"):
-            return f"{name} is {'disabled' if row.get('disabled') else 'advisory'}", False
-        if row["verdict"] == "invalid":
-            return f"the part {part.name} was disturbed", True
-        if row["verdict"] == "inconclusive":
-            return "it needs more samples", False
-        if row.get("exempt") and not row.get("required") and check not in GUIDE:
-            return row["note"], check is LEAKS and part.can_show_leaks
-        if check in GUIDE:
-            return _why_not_judged(row, part.run), bool(row.get("required"))
-        return row["note"] if part.green else f"the part {part.name} could not show it", True
-    return None
+        gaps += [_why_not_passed(row, check, part, part.run) for row in rows if row["verdict"] != "pass"]
+        if not (rows or name in excused):
+            gaps.append(_Gap(f"the part {part.name} did not measure {name}", feeds=False))
+    in_doubt = (row for row in part.judgements if row["verdict"] == "invalid" and not part.green)
+    gaps += [_why_not_passed(row, check, part, part.run) for row in in_doubt if check_failed_by(part, row) is check]
+    return min(gaps, key=lambda gap: not gap.feeds, default=None)
+
+
+def _why_not_passed(row: Judgement, check: Guarantee, part: PartResult, run: Excused) -> _Gap:
+    is_required = bool(row.get("required"))
+    feeds = is_required or row["verdict"] != "not judged"
+    if row.get("disabled") or row.get("advisory"):
+        state = "disabled" if row.get("disabled") else "advisory"
+        return _Gap(f"{cause_evidence.objective_id(row)} is {state}", False, feeds)
+    if row["verdict"] == "invalid":
+        return _Gap(f"the part {part.name} was disturbed")
+    if row["verdict"] == "inconclusive":
+        return _Gap("it needs more samples", False)
+    if check in GUIDE:
+        return _Gap(_why_not_judged(row, run), is_required, feeds)
+    if row.get("exempt") and not is_required:
+        return _Gap(row["note"], check is LEAKS and part.can_show_leaks, feeds)
+    return _Gap(row["note"] if part.green else f"the part {part.name} could not show it", feeds=feeds)
 
 
 def _why_skipped(check: Guarantee, part: PartResult) -> str | None:

@@ -91,8 +91,7 @@ class Problem:
     repeat: str = ""
     """The command that repeats only the run that had it, in a report on several kinds of run."""
     history: ExampleStory | None = None
-    cause_key: CauseKey | None = None
-    """Only a failure has one."""
+    cause_key: CauseKey = dataclasses.field(default_factory=CauseKey)
 
     def offers(self, offer: str) -> bool:
         """Return whether the next step is that of a finding with this offer."""

@@ -12,7 +12,7 @@ from ...module_utils.api.known_defects import DEFECTS
 from ...module_utils.judge import cause_evidence, causes, row_defaults
 from ...module_utils.judge.blame import NOT_UNDONE
 from ...module_utils.judge.cause_evidence import Miss
-from ...module_utils.judge.cause_key import CauseKey, crash_site, signs_of
+from ...module_utils.judge.cause_key import CauseKey, signs_of
 from ...module_utils.judge.cause_table import START_CRASH
 from ...module_utils.judge.model import Judgement, Verdict
 from ...module_utils.records.run_names import index_of
@@ -39,8 +39,7 @@ def problems(document: Results, findings: Sequence[Finding]) -> tuple[Problem, .
     groups = unsorted.groups() if document["judgement"]["verdict"] != "pass" else []
     described: list[Problem] = []
     for group in (*groups, *(CauseGroup("error", [], [finding]) for finding in late_failures)):
-        problem = describe(group, document)
-        problem = dataclasses.replace(problem, cause_key=_key(group, document))
+        problem = dataclasses.replace(describe(group, document), cause_key=_key(group, document))
         repeated = any((earlier.advice, earlier.command) == (problem.advice, problem.command) for earlier in described)
         described.append(dataclasses.replace(problem, advice="", command="") if repeated else problem)
     return tuple(described)
@@ -64,45 +63,38 @@ def verdict_reason(document: Results, described: Sequence[Problem]) -> str:
     return f"{reason}. The run has {pluralize(len(other_problems), 'more failure')}" if other_problems else reason
 
 
-def _key(group: CauseGroup, document: Results) -> CauseKey | None:
-    rows = [row for row in group.rows if row["verdict"] == "fail"]
-    if not rows:
-        return None
+def _key(group: CauseGroup, document: Results) -> CauseKey:
+    if group.verdict == "error":
+        error = group.test_bed or group.findings[0]
+        return CauseKey(error.sign or error.sentence)
+    if not (rows := [row for row in group.rows if row["verdict"] == "fail"]):
+        return CauseKey()
     main, table = rows[0], causes.Causes(document["measurements"])
     # A topic of side effects depends on the steps, which differ between runs.
     misses = [table.miss(row)._replace(topic=row_defaults.kind(row).get("topic", "")) for row in rows]
     history = document.get("histories", {}).get(main["id"])
     defects = set(DEFECTS).difference(document["run"].get("fixed", ()))
     is_known = any(causes.defect_explains(name, main, document) for name in defects)
-    signs = {sign for miss in misses for sign in signs_of(miss, table.measurements)}
-    signs.update(filter(None, (_site(finding, document) for finding in group.findings)))
+    measurements, restating = table.measurements, [finding for finding in group.findings if _restates(finding, main)]
+    signs = frozenset(filter(None, (*signs_of(misses[0], measurements), *(finding.sign for finding in restating))))
+    signs = signs or frozenset([_NO_STACK] if group.is_crash else ())
+    covers = signs.union(*(signs_of(miss, measurements) for miss in misses))
     return CauseKey(
-        main["id"],
-        next((finding.id for finding in group.findings if finding.objective == main["id"]), ""),
-        frozenset(signs),
+        main["id"] if signs or not restating else f"{main['id']} {restating[0].id}",
+        signs,
+        covers.union(measurements.replies.methods if misses[0].name == "wrong-replies" else ()),
         misses,
-        table.measurements.invariants.changed_services,
+        measurements.invariants.changed_services,
         index_of(history["subject"]) if history and not is_known else None,
     )
 
 
-def _site(finding: Finding, document: Results) -> str | None:
-    """Return the site of the crash that a finding reports, or None if it reports none."""
-    if finding.objective != "process-stability" and finding.id != start_crashes.FINDING:
-        return None
-    measurements = document["measurements"]
-    stacks = [crash.stack for crash in measurements.start_crashes]
-    stacks += [row.log.crash for row in measurements.resources.nodes]
-    shown = (stack for stack in stacks if stack and (start_crashes.frames(stack) or stack)[0] in finding.details[:2])
-    return next(map(crash_site, shown), _NO_STACK)
-
-
-def _by_site(group: CauseGroup, document: Results) -> list[CauseGroup]:
+def _by_site(group: CauseGroup) -> list[CauseGroup]:
     """Split off the panics at other sites than the first. An exit without a stack may be an effect of any."""
     by_site: dict[str, list[Finding]] = {}
     for finding in group.findings if group.is_crash else ():
-        if (site := _site(finding, document)) and site != _NO_STACK:
-            by_site.setdefault(site, []).append(finding)
+        if finding.sign and _restates(finding, group.rows[0]):
+            by_site.setdefault(finding.sign, []).append(finding)
     others = [CauseGroup(group.verdict, group.rows[:1], findings) for findings in list(by_site.values())[1:]]
     remaining = [finding for finding in group.findings if not any(finding in other.findings for other in others)]
     return [dataclasses.replace(group, findings=remaining), *others]
@@ -226,7 +218,7 @@ class _Unsorted:
         merged: dict[int, list[Judgement]] = {}
         for rows in self._by_cause(self._take_rows(lambda row: row["verdict"] == "fail")):
             merged.setdefault(id(next(iter(self._causes_of(rows)), rows)), []).extend(rows)
-        return [group for rows in merged.values() for group in _by_site(self._with_undecided(rows), self._document)]
+        return [group for rows in merged.values() for group in _by_site(self._with_undecided(rows))]
 
     def _with_undecided(self, rows: list[Judgement]) -> CauseGroup:
         best_cause = self._causes_of(rows)[:1]

@@ -207,7 +207,8 @@ def _measured_calls(latency: LatencyResult) -> Iterator[Entry]:
         return
     planned = latency.rate_planned
     text = f"{calls} {rate_text(latency.arrivals, planned)}" if planned else f"{calls}, {latency.concurrency} at a time"
-    text += f", {latency.error_count or 0} errors"
+    if latency.error_count is not None:
+        text += f", {latency.error_count} errors"
     if unsent := latency.unsent:
         text += f", {unsent} unsent"
     tail = tail_of(latency.send_lag)
@@ -218,8 +219,7 @@ def _measured_calls(latency: LatencyResult) -> Iterator[Entry]:
 
 
 def _warm_up(latency: LatencyResult) -> Iterator[Entry]:
-    if calls := latency.warm_up.calls:
-        seconds = latency.warm_up.seconds or 0.0
+    if (calls := latency.warm_up.calls) and (seconds := latency.warm_up.seconds) is not None:
         yield fact("Warm-Up", f"{calls} calls in {number(seconds)}s, not counted")
 
 
@@ -257,10 +257,10 @@ def _cost_per_call(costs: Cost) -> Iterator[Entry]:
 def _start_time_breakdown(document: Results) -> Iterator[Entry]:
     """Yield a one-line breakdown of a container's mean start time. report.md has every stage."""
     steps = {row["step"]: row for row in document.get("anatomy") or []}
-    if not steps or steps["assignment"]["high"] is None:
-        return
     measured = document["measurements"]
-    scheduling = measured.await_.scheduling_latency.mean.value or 0.0
+    scheduling = measured.await_.scheduling_latency.mean.value
+    if not steps or steps["assignment"]["high"] is None or scheduling is None:
+        return
     parts = [f"create {seconds_text(steps['commit']['low'], steps['commit']['high'])}"]
     parts.append(f"scheduler {seconds_text(scheduling, scheduling)}")
     total = measured.await_.create_to_running.mean.value

@@ -16,6 +16,7 @@ import typing as t
 
 from ...module_utils.api.errors import is_stored_timeout
 from ...module_utils.judge import row_defaults
+from ...module_utils.judge.cause_key import crash_site
 from ...module_utils.node.sampler import error_kinds as kinds
 from ...module_utils.node.sampler.start_errors import StartErrors
 from ...module_utils.records.shapes import load
@@ -152,6 +153,10 @@ def _migrate_finding(finding: Row) -> None:
         )
     if "offer" not in finding:
         finding |= _offer(_text(finding.get("command")))
+    details = finding.get("details")
+    if re.match("process-|start-crash|stop-", _text(finding.get("id"))) and isinstance(details, list):
+        frames = [match[1] for line in details if (match := re.fullmatch("(?:in|called by) (.+)", _text(line)))]
+        _add(finding, sign=crash_site(["", *frames]))
 
 
 def _matching(prefixes: dict[str, str], name: str) -> list[str]:

@@ -289,6 +289,7 @@ class FindingRow(t.TypedDict, total=False):
     objective: t.Annotated[str, Doc("The objective whose miss it states in more detail.")]
     phase: t.Annotated[str, Doc("The phase whose failure it reports.")]
     step: t.Annotated[str, Doc("The step of the scenario that it is about.")]
+    sign: t.Annotated[str, Doc("The site of the crash that it reports, or the RPC that was refused.")]
     defects: t.Annotated[list[str], Doc("The known defects that it shows.")]
     details: t.Annotated[list[str], Doc("Lines of evidence, such as a stack.")]
     advice: t.Annotated[str, Doc("The next step.")]

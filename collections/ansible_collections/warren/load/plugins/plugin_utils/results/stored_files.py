@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import copy
 import csv
 import errno
 import gzip
@@ -146,10 +147,10 @@ def journal_blocks(path: Path, left_out: Tell) -> Iterator[bytes]:
         yield b"".join(kept)
 
 
-def events(path: Path, left_out: Tell) -> Iterator[Event]:
-    """Yield the intact events of journal_blocks(). A missing file has none."""
+def events(path: Path, left_out: Tell, unreadable: Tell | None = None) -> Iterator[Event]:
+    """Yield the intact events of journal_blocks(). A missing file has none. ``unreadable`` gets each damaged line."""
     blocks = journal_blocks(path, left_out) if path.exists() else ()
-    return journal.of_texts(line for block in blocks for line in block.split(b"\n") if line)
+    return journal.of_texts((line for block in blocks for line in block.split(b"\n") if line), unreadable)
 
 
 def row_blocks(path: Path) -> Iterator[bytes]:
@@ -188,6 +189,7 @@ class Table:
                 self.header = next(csv.reader(_lines(block[: block.find(b"\n") + 1])), [])
             self.size += len(block)
             self._tail = (self._tail + block[-TAIL_BYTES:])[-TAIL_BYTES:]
+        self.is_damaged |= not self._tail.endswith(b"\n")
 
     def _blocks(self) -> Iterator[bytes]:
         try:
@@ -204,7 +206,7 @@ class Table:
 
     def last_rows(self, *columns: str) -> Iterator[tuple[str, ...]]:
         """Like rows(), but only for the end of the file."""
-        return self._cells([self._tail], columns)
+        return copy.copy(self)._cells([self._tail], columns)  # its first rows may be cut, which is no damage
 
     def _cells(
         self, blocks: Iterable[bytes], columns: t.Sequence[str], having: re.Pattern[str] | None = None
@@ -219,6 +221,8 @@ class Table:
                 if len(row) == width:
                     row.append("")
                     yield pick(row)
+                elif row and not having:  # a search may cut a row that has several lines
+                    self.is_damaged = True
 
 
 def _lines(block: bytes) -> Iterator[str]:

@@ -14,7 +14,7 @@ from ...judge.blame import Fact, failed_size, holding, is_of_test_bed
 from ...records.figures import Figure
 from ...records.measurements.capacity import CapacityResult, Growth, Prediction, SizeFailure, SizeRow, Trial
 from ...records.record import ABSENT, NULL
-from ...stats.growth import MIN_SIZES, GrowthCurve
+from ...stats.growth import MIN_SIZES, GrowthCurve, is_telling
 from ...stats.starvation import is_starved
 from ...stats.summaries import number
 from ...text.units import all_of, clock
@@ -243,8 +243,8 @@ def fit_growth_curves(rows: Sequence[SizeRow]) -> dict[str, GrowthCurve]:
     for name, figure_of in FITTED.items():
         # Memory stays high for a while after an overload, so ignore later readings on the same cluster.
         usable = [row for index, row in enumerate(rows) if name != "memory" or index < first_failure or row.new_cluster]
-        points = [(row.size, figure_of(row) or 0.0) for row in usable if not (row.failures or row.recovery)]
-        points = [(size, value) for size, value in points if value > 0]
+        held = (row for row in usable if not (row.failures or row.recovery))
+        points = [(row.size, value) for row in held if (value := figure_of(row)) and value > 0]
         if len({size for size, _value in points}) >= MIN_SIZES:
             curves[name] = GrowthCurve([size for size, _value in points], [value for _size, value in points])
     return curves
@@ -262,10 +262,15 @@ def _growth_and_prediction(search: CapacityResult) -> CapacityResult:
     prediction = Prediction(
         size=size,
         extrapolated=not (passed_sizes and min(passed_sizes) <= size <= max(passed_sizes)),
-        memory=_interval(curves["memory"].at(size), "MB") if "memory" in curves else NULL,
-        cpu=_interval(curves["cpu"].at(size), "%") if "cpu" in curves else NULL,
+        memory=_predicted(curves["memory"], size, "MB") if "memory" in curves else NULL,
+        cpu=_predicted(curves["cpu"], size, "%") if "cpu" in curves else NULL,
     )
     return CapacityResult(growth=growth, prediction=prediction)
+
+
+def _predicted(curve: GrowthCurve, size: int, unit: str) -> Figure:
+    estimate = curve.at(size)
+    return _interval(estimate, unit) if is_telling(*estimate[1:]) else number(None, unit)
 
 
 def _interval(estimate: tuple[float, float, float], unit: str) -> Figure:

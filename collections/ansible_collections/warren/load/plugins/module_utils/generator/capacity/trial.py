@@ -304,7 +304,9 @@ def _objective_failure(
     cause: str, judgement: Judgement, generator: ResourceUsage | None, errors: Mapping[str, int]
 ) -> SizeFailure:
     """Build the SizeFailure for a failed objective, blaming the load generator if it may have caused the failure."""
-    value = ("at least " if judgement["at_least"] else "") + quantity(judgement["value"] or 0.0, judgement["unit"])
+    value = "not measured"
+    if judgement["value"] is not None:
+        value = ("at least " if judgement["at_least"] else "") + quantity(judgement["value"], judgement["unit"])
     text = f"{judgement['label']} was {value} (limit {deciding_limit_text(judgement)})"
     saturated = generator is not None and generator.cpu + generator.cpu_wait >= BUSY
     is_generator = saturated and is_excused(_failure(cause, text), Fact.GENERATOR_SATURATED)

@@ -62,6 +62,7 @@ class Side:
         self.files: dict[str, bytes] = {}  # by their path in a run's folder
         self._start_counts: StartAttempts = {"attempts": 0, "known_panics": 0}
         self._crash: StartCrashRow | None = None
+        self._cpu_seconds = 0.0
         memory.mkdir()
         self.reporter = Reporter(memory, "create", None)
         self._network, self._sampler_folder = network, f"{spec['folder']}/sampler"
@@ -73,7 +74,9 @@ class Side:
         return BrokeOffError()
 
     def cpu_seconds(self) -> float:
-        return process_table.cpu_clock(self.pid) or 0.0
+        """Return the manager's CPU time so far. Once it has exited, that is the last reading."""
+        self._cpu_seconds = process_table.cpu_clock(self.pid) or self._cpu_seconds
+        return self._cpu_seconds
 
     def peak_memory(self) -> float | None:
         """Return the manager's peak RSS so far, in bytes."""

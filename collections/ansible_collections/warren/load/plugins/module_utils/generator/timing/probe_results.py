@@ -86,10 +86,9 @@ def measurements(probes: Sequence[Probe]) -> ProbeServices:
             waits.append(probe.placed - probe.created)
             placements.append((probe.placed, waits[-1]))
     latency = censored(summary(waits, "s"), min(unplaced, default=None))
-    if waits and not unplaced:
+    if not unplaced and (value := latency.p99.value) is not None:
         # With 97.5 % confidence, the true maximum wait is at most this factor times the longest wait observed.
         factor = 0.025 ** (-1 / len(waits))
-        value = latency.p99.value or 0.0
         latency.p99.effective = ABSENT
         latency.p99 |= number(value, "s", len(waits), value / factor, value * factor)
     for figure in latency.statistics.values():

@@ -10,7 +10,7 @@ import re
 MAX_FRAMES = 3
 _MESSAGE = re.compile(r"(panic|fatal error|SIG[A-Z]+): ")
 _GOROUTINE = re.compile(r"goroutine [1-9]\d* .*\[.*\]:$")  # 0 is the runtime's own stack
-_SOURCE_LOCATION = re.compile(r"\s+\S*?([^/\s]+\.go:\d+)")
+_SOURCE_LOCATION = re.compile(r"\s+\S*?(?P<folder>[^/\s]+/)?(?P<line>[^/\s]+\.go:\d+)")
 _RUNTIME = ("runtime.", "runtime/", "internal/", "panic(", "sync.", "created by ")
 # In the module cache, or vendored.
 _LIBRARY_FILE = re.compile(r"@v\d|/vendor/")
@@ -23,6 +23,7 @@ class CrashParser:
 
     ``lines`` holds the crash message, followed by the top stack frames as ``function (file:line)``. Below the first
     frame of the program's own code, it omits those that only lead there: the frames of libraries, and ``main.main``.
+    That frame is kept however deep the libraries above it are. Their frames are ``function (folder/file:line)``.
     """
 
     def __init__(self, max_frames: int = MAX_FRAMES) -> None:
@@ -50,6 +51,8 @@ class CrashParser:
     def _add_frame(self, function: str, location: re.Match[str]) -> None:
         is_own = bool(_MODULE_FUNCTION.match(function)) and not _LIBRARY_FILE.search(location[0])
         only_leads_there = self._has_own_frame and (not is_own or function == "main.main")
-        if not (only_leads_there or self._function.startswith(_RUNTIME)):
-            self.lines.append(f"{function.rpartition('/')[2]} ({location[1]})")
+        takes_its_place = not (is_own or self._has_own_frame) and len(self.lines) == self._max_frames
+        if not (only_leads_there or takes_its_place or self._function.startswith(_RUNTIME)):
+            folder = "" if is_own else location["folder"] or ""
+            self.lines.append(f"{function.rpartition('/')[2]} ({folder}{location['line']})")
             self._has_own_frame |= is_own

@@ -177,7 +177,7 @@ def listed(changes: Sequence[Change]) -> str:
 def size_text(change: Change) -> str:
     """Format the estimate of a change, such as ``+4.2 %``, or ``up by 3 MB/min`` if it is a difference."""
     if change.difference is None:
-        return f"{percent_text(change.percent or 0)} %"
+        return "unknown" if change.percent is None else f"{percent_text(change.percent)} %"
     direction = "down" if change.difference < 0 else "up"
     return f"{direction} by {quantity(abs(change.difference), change.measure.unit)}" if change.difference else "equal"
 

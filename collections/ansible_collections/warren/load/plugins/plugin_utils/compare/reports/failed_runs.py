@@ -40,7 +40,7 @@ class _Ending(t.NamedTuple):
     def cause(self) -> Hashable:
         """The key for grouping. Error messages contain ids and times, so errors are grouped by phase."""
         if self.crash:
-            return tuple(self.crash.stack[1:]) or self.crash.what
+            return self.crash.site
         phases = self.document["run"]["phases"] if self.document else ()
         return next((phase["name"] for phase in phases if phase["status"] == "failed"), "")
 

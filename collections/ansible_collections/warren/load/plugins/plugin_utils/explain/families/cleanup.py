@@ -62,7 +62,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
     if evidence.keep:
         services = (run.create.created or 0) + (run.create.found or 0)
         lost = run.invariants.creates_lost or cleanup.services_vanished or 0
-        kept_text = pluralize(services - lost, "service")
+        kept_text = "The run's services" if run.create.created is None else pluralize(services - lost, "service")
         if run.settle:  # the settle step has deleted the created services
             records = format_count(run.settle.records_left, "container record")
             kept_text = f"{format_count(run.settle.services_left, 'service')} and {records} of deleted services"

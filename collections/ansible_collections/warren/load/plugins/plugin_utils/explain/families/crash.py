@@ -12,6 +12,7 @@ from collections.abc import Iterator
 
 from ....module_utils.api.known_defects import DEFECTS, SEEN
 from ....module_utils.judge.cause_evidence import Miss, Seen
+from ....module_utils.judge.cause_key import crash_site
 from ....module_utils.judge.cause_table import CONNECTION_ERRORS, FAULT
 from ....module_utils.node.sampler.error_kinds import FAILED_PULL, FAILED_START
 from ....module_utils.node.sampler.log_lines import ANY_MANAGER
@@ -69,9 +70,8 @@ def crashes(evidence: Evidence) -> Iterator[Finding]:
         if ended:
             sentences["process-ended"] = f"{row.name} {verb} during the run"
         for name, sentence in sentences.items():
-            yield Finding(
-                name, "problem", sentence, because, objective="process-stability", details=details, advice=advice
-            )
+            finding = Finding(name, "problem", sentence, because, objective="process-stability", details=details)
+            yield dataclasses.replace(finding, advice=advice, sign=crash_site(stack))
 
 
 class _Lines(t.NamedTuple):

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....module_utils.api.known_defects import MANAGER_RESTART
+from ....module_utils.judge.cause_key import crash_site
 from ....module_utils.node.faults.fault_kinds import RESTARTING
 from ....module_utils.text.units import quantity
 from ...measure.faults import fault_restarts
@@ -91,6 +92,7 @@ def failed_restarts(evidence: Evidence) -> Iterator[Finding]:
                 objective="restart-state",
                 defects=[MANAGER_RESTART.id],
                 details=details,
+                sign=crash_site(restart.crash.stack) if restart.crash else "",
             )
 
 

@@ -85,6 +85,7 @@ def _failed_rpc(row: RpcRow) -> Finding:
         families=("refusals", "cleanup", "leaks") if row.method == "DeleteService" else ("refusals",),
         role=STATED_ERROR,
         objective="calls-refused",
+        sign=row.method if row.refused else "",
     )
 
 

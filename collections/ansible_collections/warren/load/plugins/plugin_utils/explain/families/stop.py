@@ -48,6 +48,7 @@ def unclean_stops(evidence: Evidence) -> Iterator[Finding]:
             objective=OBJECTIVE,
             details=[*lines, *([f"Its log is {log}."] if log else [])],
             advice=start_crashes.advice(first.stack),
+            sign=crash_site(first.stack),
         )
 
 

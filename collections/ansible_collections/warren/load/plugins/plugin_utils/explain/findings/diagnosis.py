@@ -334,7 +334,7 @@ def check_cpu_and_disk(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticFindin
     yield from _grouped_finding(
         "disk",
         {
-            host: f"{free / (1 << 20):.0f} MB are left, and {evidence.get('disk_used', 0):g} % are used."
+            host: f"{free / (1 << 20):.0f} MB are left, and {evidence['disk_used']:g} % are used."
             for host, evidence in snapshot.hosts.items()
             if (free := evidence.get("disk_free")) is not None and free < MIN_FREE_DISK_BYTES
         },
@@ -383,10 +383,11 @@ def check_scheduling(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticFinding]
     ]
     if silent_nodes:
         ages = [node["heartbeat_age"] for node in silent_nodes if node["heartbeat_age"] is not None]
+        oldest = f"The oldest heartbeat is {max(ages):.0f} s old" if ages else "No heartbeat is recorded"
         yield DiagnosticFinding(
             "nodes",
             f"{_names(node['name'] for node in silent_nodes)} sent no heartbeat for too long.",
-            f"The oldest heartbeat is {max(ages, default=0):.0f} s old, and Warren lists "
+            f"{oldest}, and Warren lists "
             f"{pluralize(sum(node['status'] == 'down' for node in silent_nodes), 'node')} as down.",
             _heartbeat_remedy(snapshot),
         )

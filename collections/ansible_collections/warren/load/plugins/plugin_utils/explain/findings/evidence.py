@@ -72,6 +72,8 @@ class Finding:
     """The objectives whose misses it explains. If None, its role is looked up in the table of causes."""
     step: str = ""
     """The step in which ``objective`` was missed, if several steps have that objective."""
+    sign: str = ""
+    """What tells its cause from others that miss ``objective``: the site of a crash, or a refused RPC."""
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "because", self.because or ": ".join(filter(None, (self.advice, self.command))))

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....module_utils.api.known_defects import DATA_FOLDER, SEEN, START_PANIC
+from ....module_utils.judge.cause_key import crash_site
 from ....module_utils.judge.cause_table import STATED_ERROR
 from ....module_utils.records.measurements.containers import LogLocation
 from ....module_utils.text.units import pluralize, truncate_list
@@ -48,6 +49,7 @@ def crashed_nodes(evidence: Evidence) -> Iterator[Finding]:
             defects=[START_PANIC.id] if crash.known else [],
             details=[*start_crashes.evidence(crash), *start_crashes.log_place(first, evidence.kept_logs)],
             advice=start_crashes.advice(crash.stack),
+            sign=crash_site(crash.stack),
         )
 
 
@@ -56,8 +58,8 @@ def failed_starts(evidence: Evidence) -> Iterator[Finding]:
     measurements = evidence.measurements
     starts = measurements.failed_starts
     is_cause, reasons = starts.is_cause, starts.reasons
-    if is_cause:
-        started, expected = starts.started or 0, starts.expected or 0
+    started, expected = starts.started, starts.expected
+    if is_cause and started is not None and expected is not None:
         attempts = format_count(starts.attempts, "failed attempt")
         attempts_text = f", after {attempts}" if started >= expected else ""
         objective = "containers-running" if "containers-running" in evidence.missed else "containers-stable"

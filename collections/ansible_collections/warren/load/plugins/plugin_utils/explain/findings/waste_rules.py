@@ -84,5 +84,5 @@ def _files_text(row: ProcessRow, kind: str) -> str:
 
 
 def _longest_line(row: ProcessRow) -> str:
-    size, text = (row.log.longest.bytes or 0.0) / 1024, row.log.longest.text
-    return f" The longest line of its log has {quantity(size, 'KB')}: {text[:60]}"
+    size, text = row.log.longest.bytes, row.log.longest.text
+    return f" The longest line of its log has {quantity(size / 1024, 'KB')}: {text[:60]}" if size else ""

@@ -43,10 +43,11 @@ def failed_start_metrics(
         reasons = reasons or _logged_reasons(logs, run, certain=False)
     if not (reasons or (real_workers and attempts > exits)):
         return FailedStarts()
-    expected, started = waited.expected or 0, waited.ever_running or 0
-    if started < expected:  # a short wait can end before a heartbeat has reported the failures
+    expected, started = waited.expected, waited.ever_running
+    unstarted = 0 if expected is None or started is None else max(0, expected - started)
+    if unstarted:  # a short wait can end before a heartbeat has reported the failures
         attempts = attempts or sum(reason.count for reason in reasons)
-    to_explain = max(0, expected - started) or measurements.invariants.containers_changed.value or 0
+    to_explain = unstarted or measurements.invariants.containers_changed.value or 0
     return FailedStarts(
         expected=expected,
         started=started,

@@ -45,10 +45,12 @@ def while_steady(
         step = load(kind, record.measurements or {})
         if isinstance(step, HoldResult) and step.churn:
             continue  # its purges make commits, and keep hollow workers from reporting
-        if await_step.settled and (leader_counts := _leader_commits(step.started or 0.0, step.ended or 0.0, resources)):
+        containers, nodes = await_step.running, await_step.nodes_ready
+        if not (await_step.settled and containers and nodes and step.started is not None and step.ended is not None):
+            continue
+        if leader_counts := _leader_commits(step.started, step.ended, resources):
             commits, seconds = leader_counts
             periods = seconds * (measurements.hollow.clock_factor or 1.0) / HEARTBEAT
-            containers, nodes = await_step.running or 0, await_step.nodes_ready or 0
             if reports := containers * math.floor(periods + SCRAPE_JITTER / HEARTBEAT):
                 other_commits = _write_count(record) + round(nodes * periods)
                 margin = nodes + COMMITS_PER_CONTAINER * _new_containers(record, measurements)

@@ -70,7 +70,7 @@ def frames(stack: Sequence[str]) -> list[str]:
 
 
 def advice(stack: Sequence[str]) -> str:
-    return f"Look at {stack[1]}." if stack[1:] else ""
+    return f"Look at {crash_site(stack)}." if stack[1:] else ""
 
 
 def evidence(crash: StartCrashRow) -> list[str]:

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from ....module_utils.generator.capacity.answer import PREDICTED, fit_growth_curves
 from ....module_utils.generator.capacity.search import DIMENSIONS
 from ....module_utils.records.measurements.capacity import SizeRow
-from ....module_utils.stats.growth import GrowthCurve
+from ....module_utils.stats.growth import GrowthCurve, is_telling
 from ...display.blocks import Chart
 from ...phases.capacity import exponent_text, outcome_text
 from . import charts_base as base
@@ -89,7 +89,7 @@ def _fitted_curve_traces(curve: GrowthCurve, smallest: int, largest: int, predic
 
     sizes, estimates = along(smallest, largest)
     traces = [base.line("fit", sizes, [value for value, _low, _high in estimates], base.GRAY)]
-    if predict and predict > largest:
+    if predict and predict > largest and is_telling(*curve.at(predict)[1:]):
         sizes, estimates = along(largest, predict)
         values, lows, highs = zip(*estimates, strict=True)
         band = base.line("95 % interval", sizes + sizes[::-1], highs + lows[::-1], base.GRAY, width=0)

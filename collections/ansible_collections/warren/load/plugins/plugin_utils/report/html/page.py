@@ -20,10 +20,11 @@ from .series import ChartedRun
 
 
 def render(document: Results, folder: Path, report: Report) -> bytes:
-    """Render a run's ``report`` with charts from the files in ``folder``. Warn of each that is past a limit."""
+    """Render a run's ``report`` with charts from the files in ``folder``. Warn of each that is damaged or too large."""
     run = ChartedRun(document, folder)
     drawn = charts.charts(run)
-    left_out = [Finding("left-out", "warning", clean(sentence)) for sentence in dict.fromkeys(run.left_out)]
+    sentences = dict.fromkeys((*run.left_out, *run.damage()))
+    left_out = [Finding("left-out", "warning", clean(sentence)) for sentence in sentences]
     for finding in left_out:
         warn(finding.sentence)
     findings, warnings = (*left_out, *report.findings), (*left_out, *report.warnings)

@@ -4,7 +4,7 @@
 
 """Read the samples and the journal of a run, with times in seconds since it began.
 
-Files may be missing, truncated or damaged. Readable data is used, and the rest is skipped.
+Files may be missing, truncated or damaged. Readable data is used, the rest is skipped, and the file is named.
 Nothing is kept for each sample or event: the end of the files gives the time axis, whose bins are then filled.
 """
 
@@ -22,6 +22,8 @@ from pathlib import Path
 from ....module_utils.records.events import Event
 from ....module_utils.records.measurement import value_at
 from ....module_utils.records.measurements.processes import ProcessRow
+from ....module_utils.text.units import truncate_list
+from ...display.wording import display_path
 from ...measure.clocks import Clocks
 from ...phases import PHASES
 from ...results import stored_files
@@ -63,6 +65,21 @@ class ChartedRun:
         self.measurements = document["measurements"]
         self.folder = folder
         self.left_out: list[str] = []
+        self._opened: list[Table] = []
+        self._damaged: set[Path] = set()
+
+    def damage(self) -> list[str]:
+        """Return a sentence for the damaged files that were read so far, and one for the missing files."""
+        damaged = self._damaged | {table.path for table in self._opened if table.is_damaged}
+        listed = (self.folder / name for name in self.document["files"] if name.startswith("samples/"))
+        # Results are often passed on without any of their samples.
+        missing = {path for path in listed if path.parent.is_dir() and not path.exists()}
+        return [
+            f"The charts are incomplete, because {truncate_list(sorted(path.name for path in paths))} in "
+            f"{display_path(self.folder / 'samples')} {'are' if len(paths) > 1 else 'is'} {state}."
+            for state, paths in (("damaged", damaged), ("missing", missing))
+            if paths
+        ]
 
     @contextlib.contextmanager
     def _within_limits(self) -> Iterator[None]:
@@ -83,7 +100,8 @@ class ChartedRun:
         }
         for name, path in sorted(paths.items()):
             with self._within_limits():
-                yield name, Table(path)
+                self._opened.append(Table(path))
+                yield name, self._opened[-1]
 
     @functools.cached_property
     def _clocks(self) -> Clocks:
@@ -106,7 +124,8 @@ class ChartedRun:
 
     def _events(self) -> Iterator[Event]:
         with contextlib.suppress(OSError):
-            yield from stored_files.events(self._journal_path, self.left_out.append)
+            path = self._journal_path
+            yield from stored_files.events(path, self.left_out.append, lambda _line: self._damaged.add(path))
 
     @functools.cached_property
     def journal(self) -> JournalSeries:
