@@ -18,6 +18,7 @@ from ...judge.model import Judgement
 from ...node.inspection.host import usable_cpus
 from ...records.audit import StepAudit
 from ...records.events import Excused
+from ...records.measurement import require
 from ...records.measurements.calls import LatencyResult
 from ...records.measurements.capacity import SizeFailure, Trial
 from ...records.measurements.checks import Replies
@@ -304,9 +305,7 @@ def _objective_failure(
     cause: str, judgement: Judgement, generator: ResourceUsage | None, errors: Mapping[str, int]
 ) -> SizeFailure:
     """Build the SizeFailure for a failed objective, blaming the load generator if it may have caused the failure."""
-    value = "not measured"
-    if judgement["value"] is not None:
-        value = ("at least " if judgement["at_least"] else "") + quantity(judgement["value"], judgement["unit"])
+    value = ("at least " if judgement["at_least"] else "") + quantity(require(judgement["value"]), judgement["unit"])
     text = f"{judgement['label']} was {value} (limit {deciding_limit_text(judgement)})"
     saturated = generator is not None and generator.cpu + generator.cpu_wait >= BUSY
     is_generator = saturated and is_excused(_failure(cause, text), Fact.GENERATOR_SATURATED)

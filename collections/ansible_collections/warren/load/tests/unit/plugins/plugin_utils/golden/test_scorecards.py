@@ -184,7 +184,9 @@ def test_a_part_without_results_is_an_error(green):
     card = green.card()
     assert (card.verdict, card.problems[0].title) == ("error", "worker-loss: The port is in use.")
     assert [case.name for case in card.suite.cases if case.state == "error"] == [
+        "start: A cluster comes up",
         "worker-loss: A dead worker's containers move",
+        "others: All other checks pass",
         "The build is sound",
     ]
 

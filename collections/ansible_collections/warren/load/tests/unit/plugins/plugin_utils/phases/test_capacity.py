@@ -289,6 +289,22 @@ def test_the_report_names_what_grows_faster_and_extrapolates():
     assert facts["At 1000 services (extrapolated)"].startswith("manager memory 230 MB (")
 
 
+def noisy():
+    memory = {50: 60.0, 71: 95.0, 100: 52.0, 140: 58.0}
+    return answer(*(size(count, memory=used) for count, used in memory.items()), predict=5000)
+
+
+@pytest.mark.parametrize("stored", [{}, {"value": 0.0, "low": 0.0, "high": 214941.0}], ids=["today", "earlier"])
+def test_a_prediction_that_says_nothing_has_no_number(stored, tmp_path):
+    found = noisy()
+    assert found["prediction"]["memory"]["value"] is None
+    found["prediction"]["memory"].update(stored)
+    document = {"measurements": tree({"capacity": found}), "run": {"marks": []}}
+    facts = [fact for fact in capacity.Capacity.sections["capacity"](document) if isinstance(fact, Fact)]
+    assert facts[-1].text.startswith("manager memory: cannot tell from the sizes that held")
+    assert [trace["name"] for trace in charts(ChartedRun(document, tmp_path))[2].figure["data"]] == ["peak", "fit"]
+
+
 def test_four_charts_against_size(tmp_path):
     found = charts(
         ChartedRun({"measurements": tree({"capacity": grown(predict=1000)}), "run": {"marks": []}}, tmp_path)

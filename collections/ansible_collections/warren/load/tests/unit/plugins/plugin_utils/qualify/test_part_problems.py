@@ -78,7 +78,7 @@ def test_another_panic_in_the_same_run_is_a_second_problem(stored):
     assert (panics(stored), len(stored.outcome()[1])) == ([NIL_MAP[0], INDEX[0]], 1)
 
 
-@pytest.mark.parametrize(("fields", "problems"), [(["env", "image"], 1), (["ports"], 2)])
+@pytest.mark.parametrize(("fields", "problems"), [(["env"], 1), (["env", "image"], 2), (["ports"], 2)])
 def test_another_wrong_field_in_a_later_part_is_a_second_problem(stored, fields, problems):
     for part, wrong in (("load", ["env"]), ("worker", fields)):
         stored.miss(part, "wrong-replies")
@@ -86,9 +86,59 @@ def test_another_wrong_field_in_a_later_part_is_a_second_problem(stored, fields,
     assert len(stored.card().problems) == problems
 
 
-@pytest.mark.parametrize(("method", "problems"), [("GetNode", 1), ("DeleteService", 2)])
-def test_another_refused_call_in_a_later_part_is_a_second_problem(stored, method, problems):
-    for part, refused in (("load", "GetNode"), ("worker", method)):
-        stored.miss(part, "calls-refused")
-        stored.runs[part]["measurements"]["rpcs"]["rows"][0] |= {"method": refused, "refused": 1}
+@pytest.mark.parametrize(("methods", "problems"), [(["GetNode"], 1), (["ListVolumes"], 2)])
+def test_wrong_replies_without_a_field_are_told_apart_by_their_rpc(stored, methods, problems):
+    for part, wrong in (("load", {"fields": ["id"], "methods": ["GetNode"]}), ("services", {"methods": methods})):
+        stored.miss(part, "wrong-replies")
+        stored.runs[part]["measurements"]["replies"] |= wrong
+    assert len(stored.card().problems) == problems
+
+
+def refuse_calls(stored, part, *methods):
+    stored.miss(part, "calls-refused")
+    run = stored.runs[part]
+    for row, method in zip(run["measurements"]["rpcs"]["rows"], methods, strict=False):
+        row |= {"method": method, "refused": 1}
+        refusal = Finding(f"rpc-refused-{method}", "problem", f"{method} failed", objective="calls-refused")
+        run["findings"].append(refusal.row() | {"sign": method})
+
+
+@pytest.mark.parametrize(
+    ("refused", "titles", "rows"),
+    [
+        ({"worker": ["GetNode"]}, [], []),
+        ({"worker": ["DeleteService"]}, ["worker: DeleteService failed."], ["worker"]),
+        ({"worker": ["GetNode", "DeleteService"]}, ["worker: DeleteService failed."], ["worker"]),
+        ({"services": ["GetIngress"], "worker": ["GetIngress", "GetNode"]}, ["services: GetIngress failed."], []),
+    ],
+)
+def test_a_call_that_no_earlier_part_saw_refused_is_a_further_problem(stored, refused, titles, rows):
+    for part, methods in {"load": ["GetNode"], **refused}.items():
+        refuse_calls(stored, part, *methods)
+    assert [problem.title for problem in stored.card().problems] == ["load: GetNode failed.", *titles]
+    assert stored.outcome() == ("fail", ["replies", *rows])
+
+
+def in_ticker(*callers):
+    return ["panic: non-positive interval for NewTicker", "time.NewTicker (time/tick.go:38)", *callers]
+
+
+@pytest.mark.parametrize("part", ["load", "worker"])
+@pytest.mark.parametrize(("callers", "problems"), [([NIL_MAP[1]], 2), ([INDEX[1], NIL_MAP[1]], 1)])
+def test_panics_in_one_library_function_are_told_apart_by_warrens_own_frame(stored, part, callers, problems):
+    stacks = {"load": [in_ticker(INDEX[1])], "worker": []}
+    stacks[part].append(in_ticker(*callers))
+    for name in dict.fromkeys(("load", part)):
+        crash(stored, name, *stacks[name])
+    assert len(stored.card().problems) == problems
+
+
+@pytest.mark.parametrize(("second", "problems"), [(NIL_MAP, 1), (INDEX, 2)])
+def test_panics_at_a_stop_are_told_apart_too(stored, second, problems):
+    for part, stack in (("load", NIL_MAP), ("services", second)):
+        template = stored.objective(part, "process-stability")
+        stored.runs[part]["judgement"]["objectives"].append(template | {"id": "clean-stop", "family": "stop"})
+        stored.miss(part, "clean-stop")
+        finding = Finding("stop-crashed", "problem", "it crashed", objective="clean-stop", details=frames(stack))
+        stored.runs[part]["findings"].append(finding.row())
     assert len(stored.card().problems) == problems

@@ -45,7 +45,7 @@ def test_one_line_replaces_the_rows_of_the_parts_that_did_not_run(stored, culpri
 def test_a_worker_that_cannot_join_fails_only_its_row(stored):
     fail_to_start(stored, "worker", "workers")
     assert stored.outcome() == ("fail", ["worker"])
-    assert [stored.row(name).state for name in ("start", "scale")] == ["passed", "passed"]
+    assert [stored.row(name).state for name in ("start", "scale")] == ["not tested", "passed"]
 
 
 def test_a_cluster_that_comes_up_only_sometimes_fails_the_first_row(stored):

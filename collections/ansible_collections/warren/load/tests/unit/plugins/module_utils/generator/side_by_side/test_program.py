@@ -9,6 +9,7 @@ import asyncio
 import json
 import os
 import signal
+import sys
 from collections import Counter
 
 import pytest
@@ -95,6 +96,21 @@ def test_a_manager_that_dies_breaks_the_round_off_and_only_its_side_gets_results
     (error,) = (phase["error"] for phase in document["run"]["phases"] if phase["name"] == "round")
     assert error in abort_reason(document)
     assert "\nnew: " in (comparison.series.folder / "logs/round.log").read_text()
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")
+def test_a_manager_that_has_exited_keeps_its_cpu_time(tmp_path):
+    readings = []
+
+    def kill(phase, sides):
+        if phase == "latency":
+            readings.append(sides["new"].cpu_seconds())
+            os.kill(sides["new"].pid, signal.SIGKILL)
+            os.waitpid(sides["new"].pid, 0)
+            readings.append(sides["new"].cpu_seconds())
+
+    compare(tmp_path, kill).play()
+    assert 0 < readings[0] == readings[1]
 
 
 def test_a_manager_that_loses_its_start_up_race_five_times_in_a_row_still_runs(tmp_path):

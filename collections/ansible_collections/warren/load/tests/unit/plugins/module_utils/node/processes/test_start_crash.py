@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.judge.cause_key import crash_site
 from ansible_collections.warren.load.plugins.module_utils.node.processes import start_crash
 from ansible_collections.warren.load.tests.support.panics import (
     FOLLOWS,
@@ -84,3 +85,13 @@ def test_a_stack_omits_the_libraries_that_only_called_warren(frames, shown):
 def test_a_hybrid_node_s_exit_is_known_only_if_it_was_refused_a_token_as_a_follower(error, is_known):
     log = f"{FOLLOWS}{STEPS}Error: {error}\nUsage:\n  warren cluster init [flags]\n\n{LEADS}Error: {error}\n"
     assert start_crash.is_known_exit(log) == is_known
+
+
+@pytest.mark.parametrize("depth", [1, 20])
+def test_the_site_of_a_crash_is_warrens_own_frame_however_deep_the_libraries_are(depth):
+    library = "time.NewTicker(0x0)\n\t/usr/local/go/src/time/tick.go:38 +0x1\n"
+    vendored = "go.etcd.io/bbolt.(*Tx).Commit(0x0)\n\t/go/pkg/mod/go.etcd.io/bbolt@v1.4.3/tx.go:9 +0x1\n"
+    own = "github.com/cuemby/warren/pkg/scheduler.run(0x0)\n\t/src/pkg/scheduler/scheduler.go:50 +0x1\n"
+    stack = start_crash.stack(f"panic: no\n\ngoroutine 7 [running]:\n{library}{vendored * depth}{own}")
+    assert stack[1:3] == ["time.NewTicker (time/tick.go:38)", "bbolt.(*Tx).Commit (bbolt@v1.4.3/tx.go:9)"]
+    assert crash_site(stack) == "scheduler.run (scheduler.go:50)"

@@ -143,7 +143,7 @@ CASES: dict[str, tuple[Any, str, str, str]] = {
     "no answer": (lambda p: p.update(cluster={"msg": "nobody"}), "leader", "does not answer", "managers"),
     "busy": (lambda p: row(p, "m1").update(cpu_share=99.0), "load", "m1 is short of CPU", "a smaller load"),
     "full disk": (
-        lambda p: p["hosts"]["m1"].update(disk_free=1 << 20),
+        lambda p: p["hosts"]["m1"].update(disk_free=1 << 20, disk_used=99.0),
         "disk",
         "disk of m1 is nearly full",
         "Free some space",
@@ -372,3 +372,9 @@ def test_a_log_from_the_journal_is_named_with_its_command() -> None:
     assert diagnosis.journald_notes(ClusterSnapshot(**values)) == [
         "- The log of m1 came from the journal: journalctl -u warren.service"
     ]
+
+
+def test_a_heartbeat_that_was_never_recorded_has_no_age() -> None:
+    text = said(lambda picture: picture["cluster"]["node_list"][0].update(status="down", heartbeat_age=None))
+    assert "No heartbeat is recorded" in text
+    assert " s old" not in text

@@ -207,6 +207,12 @@ def test_kept_services_are_not_called_leftovers():
     ]
 
 
+def test_kept_services_that_no_create_step_counted_get_no_number():
+    assert sentences({}, run={"keep": True}) == [
+        "The run's services stayed on the cluster because warren_load_keep is set."
+    ]
+
+
 def test_send_lag_is_set_against_the_response_time():
     measured = {"latency": {"send_lag": {"p99": {"value": 60.0}}, "response_time": {"p99": {"value": 80.0}}}}
     assert sentences(measured) == ["60 of the 80 ms response time at p99 is the generator's own send lag."]

@@ -12,11 +12,14 @@ from ansible_collections.warren.load.plugins.plugin_utils.measure.sightings impo
 from ansible_collections.warren.load.tests.support.process_measures import while_steady
 
 
-@pytest.mark.parametrize(("held", "counted"), [({}, True), ({"churn": {"services": 1}}, False)])
-def test_commits_are_not_counted_while_services_churn(held, counted, monkeypatch):
+@pytest.mark.parametrize(
+    ("nodes", "held", "counted"), [(2, {}, True), (2, {"churn": {"services": 1}}, False), (None, {}, False)]
+)
+def test_commits_are_counted_only_without_churn_and_with_a_known_number_of_workers(nodes, held, counted, monkeypatch):
     monkeypatch.setattr(heartbeat_commits, "_leader_commits", lambda _began, _ended, _resources: (30, 20.0))
-    awaited = {"measurements": {"settled": True, "running": 10, "nodes_ready": 2}}
-    assert bool(while_steady([("await", awaited), ("hold", {"measurements": held})], {}, {})) == counted
+    awaited = {"measurements": {"settled": True, "running": 10, "nodes_ready": nodes}}
+    hold = {"measurements": {"started": 100.0, "ended": 120.0, **held}}
+    assert bool(while_steady([("await", awaited), ("hold", hold)], {}, {})) == counted
 
 
 def test_few_commits_of_a_troubled_manager_show_the_defect_with_a_doubt():

@@ -246,6 +246,7 @@ def test_stored_runs_are_charted_and_damage_costs_only_some_charts(release, tmp_
     document = load(folder / "results.json")
     stored = ChartedRun(document, folder)
     whole = {chart.id for build in BUILDERS for chart in build(stored)}  # no builder may raise
+    assert stored.damage() == []
     assert whole >= {"timeline", "containers", "memory", "distribution", "placement"}
     for path in sorted((folder / "samples").iterdir()):
         content = path.read_bytes()
@@ -304,3 +305,25 @@ def test_the_busy_time_of_a_machine_is_a_share_of_all_its_cores(run, cores):
     run.journal((3, "phase-ended", {}))
     run.csv("metrics-a", METRICS, f"{ZERO + 1},-,cpu_busy_s,10", f"{ZERO + 2},-,cpu_busy_s,12")
     assert plotted(run.charts()["host-cpu"], "a") == {1.5: 25}
+
+
+def damage(run):
+    charted = ChartedRun(document_with(run.document), run.folder)
+    charts(charted)
+    return " ".join(charted.damage())
+
+
+@pytest.mark.parametrize("name", ["latency-samples.csv.gz", "resources-host.csv", "journal.jsonl"])
+@pytest.mark.parametrize("harm", ["cut", "garbled", "deleted"])
+def test_a_damaged_or_missing_file_is_named(run, name, harm):
+    run.csv("latency-samples", CALLS, *reads())
+    (run.folder / "samples/resources-host.csv").write_text(f"{USAGE}\n" + f"{ZERO},m,1,1,1,1,1,1,1\n" * 9)
+    run.journal((0, "step_begins", {}), (1, "step_ends", {}))
+    run.document["files"] = [f"samples/{name}"]
+    assert damage(run) == ""
+    path = run.folder / "samples" / name
+    content = path.read_bytes()
+    path.unlink()
+    if harm != "deleted":
+        path.write_bytes(content[:-15] if harm == "cut" else content[:-15] + b"\n\0" + content[-15:])
+    assert name in damage(run)
