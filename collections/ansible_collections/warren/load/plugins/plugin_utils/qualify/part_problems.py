@@ -35,10 +35,14 @@ def by_cause(parts: Sequence[PartResult]) -> list[list[Shown]]:
     """Group the problems of all parts by their cause. The first of a group is the one that the scorecard shows."""
     groups: list[list[Shown]] = []
     for part in parts:
-        earlier = [(group[0].problem.cause_key, _does_more(part.name, group[0].part.name), group) for group in groups]
+        earlier = [(shown, group) for group in groups for shown in group]
         for problem in part.problems:
             key = problem.cause_key
-            alike = [(other.covers, group) for other, more, group in earlier if key.resembles(other, does_more=more)]
+            alike = [
+                (shown.problem.cause_key.covers, group)
+                for shown, group in earlier
+                if key.resembles(shown.problem.cause_key, does_more=_does_more(part.name, shown.part.name))
+            ]
             new_signs = key.signs.difference(*(covered for covered, _group in alike))
             if alike and not new_signs:
                 min(alike, key=lambda pair: key.signs.isdisjoint(pair[0]))[1].append(Shown(part, problem))

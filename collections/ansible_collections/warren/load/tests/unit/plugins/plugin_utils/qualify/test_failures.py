@@ -86,3 +86,11 @@ def test_a_later_part_that_misses_on_other_services_fails_its_own_row(stored, pa
     change_containers(stored, "services", [GLOBAL])
     change_containers(stored, part, [1])
     assert result(stored) == (2, ["replicas", part])
+
+
+def test_a_later_part_may_repeat_an_effect_that_only_the_second_part_showed(stored):
+    for part in ("load", "services"):
+        stored.miss(part, "containers-stable")
+    for part in ("services", "worker-loss"):
+        stored.miss(part, "containers-running")
+    assert result(stored) == (1, ["replicas"])
