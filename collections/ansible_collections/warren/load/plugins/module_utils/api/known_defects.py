@@ -16,7 +16,7 @@ import typing as t
 
 MANUAL = "docs/known-defects.md"
 IMITATED_WORKER = "v1.6.0's worker"
-# What a run records about a defect. It is absent only if this run would have shown it.
+# What a run records about a defect. It is absent only if this run would have shown a half-done fix.
 SEEN: t.Final = "seen"
 ABSENT: t.Final = "absent"
 NOT_TESTED: t.Final = "not tested"
@@ -33,7 +33,9 @@ class Defect(t.NamedTuple):
     switch: t.Literal["simulator", "hollow", ""] = ""
     """The stand-in that imitates the defect and can turn it off. warren_load_repairs takes these ids."""
     rare: bool = False
-    """Whether it is intermittent, so that only its reproducer can prove that it is absent."""
+    """Whether it is intermittent, so that comparisons count how often it shows."""
+    needs_no_reproducer: bool = False
+    """Whether its rule asks as much of any run as of the reproducer, before it calls the defect absent."""
     of_worker: bool = False
     """Whether only real workers can show that it is absent."""
     needs: tuple[Need, ...] = ()
@@ -44,6 +46,10 @@ class Defect(t.NamedTuple):
     """The parts of qualify.yml whose evidence is as strong as its reproducer's, whatever the user's settings."""
     why_no_reproducer: str = ""
     """A clause, if it has none."""
+
+    def is_decided_by(self, reproduces: str) -> bool:
+        """Return whether a run can rule the defect out, given the id of the defect that it reproduces, or ""."""
+        return self.needs_no_reproducer or reproduces == self.id
 
     @property
     def reference(self) -> str:
@@ -75,7 +81,7 @@ def assuming(*defects: Defect) -> str:
 
 
 PLACEMENT = Defect("placement", "new replicas land on too few workers", "placement", "simulator")
-HEARTBEATS = Defect("heartbeats", "a heartbeat makes one Raft commit per container", "heartbeats")
+HEARTBEATS = Defect("heartbeats", "a heartbeat makes one Raft commit per container", "heartbeats", needs=("sandbox",))
 CONTAINER_SCANS = Defect(
     "container-scans", "a lookup decodes all container records", "container-scans", needs=("sandbox",)
 )
@@ -94,7 +100,9 @@ RECORDS = Defect("records", "a deleted service's container records stay", "delet
 REVIVED_RECORDS = Defect(
     "revived-records", "a deleted container record comes back", "revived-records", rare=True, needs=("sandbox",)
 )
-LOST_UPDATES = Defect("lost-updates", "an update undoes a write that overlaps it", "lost-updates", "simulator")
+LOST_UPDATES = Defect(
+    "lost-updates", "an update undoes a write that overlaps it", "lost-updates", "simulator", needs_no_reproducer=True
+)
 REMOVED_NODES = Defect(
     "removed-nodes", "a removed node's containers are not replaced", "removed-nodes", needs=("sandbox",)
 )
@@ -169,7 +177,12 @@ REGISTER_CRASH = Defect(
     "simulator",
 )
 MANAGER_JOIN = Defect(
-    "manager-join", "no manager can join a cluster with TLS", "one-manager", needs=("tls",), covered_by=("leader-loss",)
+    "manager-join",
+    "no manager can join a cluster with TLS",
+    "one-manager",
+    needs_no_reproducer=True,
+    needs=("tls",),
+    covered_by=("leader-loss",),
 )
 MANAGER_RESTART = Defect("manager-restart", "a manager cannot restart on its data", "one-manager")
 MANAGER_OUTAGE = Defect("manager-outage", "a manager marks all workers down after its own outage", "manager-outages")

@@ -17,45 +17,50 @@ from .changes import NO_CHANGE
 from .sets import RunSet
 
 DefectVerdict = t.Literal[
-    "relapsed", "not fixed", "repaired", "more frequent", "rarer", "undecided", "not ruled out", "no change"
+    "relapsed", "not fixed", "repaired", "not seen", "more frequent", "rarer", "undecided", "not ruled out", "no change"
 ]
 RELAPSED: t.Final = "relapsed"
 NOT_FIXED: t.Final = "not fixed"
 REPAIRED: t.Final = "repaired"
+NOT_SEEN: t.Final = "not seen"
 MORE_FREQUENT: t.Final = "more frequent"
 RARER: t.Final = "rarer"
 UNDECIDED: t.Final = "undecided"
 NOT_RULED_OUT: t.Final = "not ruled out"
 ALPHA = 0.01  # shared by all rare defects; each other defect is tested at this level
-# The p-value if a defect is ruled out in 3 of 3 base rounds, but in only 1 of 3 new rounds.
+# The p-value if a defect is missing from 3 of 3 base rounds, but in only 1 of 3 new rounds.
 _LOST_EVIDENCE = 0.2
 
 
 class DefectTally(t.NamedTuple):
-    """Of a side's ``trials``, how many showed a defect, and how many ruled it out."""
+    """Of a side's ``trials``, how many showed a defect, and how many did not although they could have.
+
+    ``absent`` counts those of the ``unseen`` that would also have shown a half-done fix.
+    """
 
     seen: int
-    absent: int
+    unseen: int
     trials: int
     unit: str
+    absent: int = 0
 
     @property
     def tested(self) -> int:
-        return self.seen + self.absent
+        return self.seen + self.unseen
 
     @property
-    def ruled_out(self) -> bool:
-        return not self.seen and 2 * self.absent > self.trials
+    def mostly_unseen(self) -> bool:
+        return not self.seen and 2 * self.unseen > self.trials
 
     @property
     def mostly_seen(self) -> bool:
-        return self.seen > self.absent
+        return self.seen > self.unseen
 
     def text(self, side: str) -> str:
         if not self.trials:
             return f"{NOT_TESTED} in the {side} runs"
-        state, count = (ABSENT, self.absent) if self.absent and not self.seen else (SEEN, self.seen)
-        return f"{state} in {count} of {pluralize(self.trials, f'{side} {self.unit}')}"
+        state = SEEN if self.seen or not self.unseen else ABSENT if self.absent == self.unseen else NOT_SEEN
+        return f"{state} in {self.seen or self.unseen} of {pluralize(self.trials, f'{side} {self.unit}')}"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -122,7 +127,7 @@ def _is_relapse(base: DefectTally, new: DefectTally) -> bool:
 
     The first rule serves sets that are too small for Fisher's test.
     """
-    if base.absent and not base.seen and new.mostly_seen:
+    if base.unseen and not base.seen and new.mostly_seen:
         return True
     return fisher(base.seen, base.tested, new.seen, new.tested) <= ALPHA
 
@@ -131,13 +136,13 @@ def _verdict(base: DefectTally, new: DefectTally, new_runs: int) -> DefectVerdic
     """Judge a defect that is not rare. ``new_runs`` counts the finished new runs that can record defects."""
     if _is_relapse(base, new):
         return RELAPSED
-    at_worst = new._replace(seen=max(new.seen, new_runs - new.absent))
-    lost_evidence = fisher(base.trials - base.absent, base.trials, at_worst.seen, at_worst.tested) <= _LOST_EVIDENCE
+    at_worst = new._replace(seen=max(new.seen, new_runs - new.unseen))
+    lost_evidence = fisher(base.trials - base.unseen, base.trials, at_worst.seen, at_worst.tested) <= _LOST_EVIDENCE
     if lost_evidence and _is_relapse(base, at_worst):
         return NOT_RULED_OUT
-    if base.mostly_seen and new.ruled_out:
-        return REPAIRED
-    sides_agree = (base.mostly_seen and new.mostly_seen) or (base.ruled_out and new.ruled_out)
+    if base.mostly_seen and new.mostly_unseen:
+        return _gone(new)
+    sides_agree = (base.mostly_seen and new.mostly_seen) or (base.mostly_unseen and new.mostly_unseen)
     return NO_CHANGE if sides_agree else UNDECIDED
 
 
@@ -145,8 +150,12 @@ def _rare_verdict(base: DefectTally, new: DefectTally, alpha: float) -> DefectVe
     if fisher(base.seen, base.trials, new.seen, new.trials) <= alpha:
         return MORE_FREQUENT
     if fisher(new.seen, new.trials, base.seen, base.trials) <= alpha:
-        return RARER if new.seen else REPAIRED
+        return RARER if new.seen else _gone(new)
     return NO_CHANGE
+
+
+def _gone(new: DefectTally) -> DefectVerdict:
+    return REPAIRED if new.absent else NOT_SEEN
 
 
 def _row(document: Results, defect: Defect) -> DefectRow:
@@ -159,14 +168,23 @@ def _tally(runs: RunSet, defect: Defect) -> DefectTally:
     Each run is one trial, because events within a run are not independent. Manager starts are, so for the start-up
     panic each start is a trial.
     """
-    rows = [_row(run, defect) for run in (*runs.documents, *runs.broken)]
+    documents = (*runs.documents, *runs.broken)
+    rows = [_row(run, defect) for run in documents]
+    # Earlier releases let any run call a defect absent.
+    absent = sum(
+        state_in(run, defect) == ABSENT and defect.is_decided_by(run["environment"].get("reproduces", ""))
+        for run in documents
+    )
     if defect == START_PANIC:
-        panics, start_count = sum(row.count or 0 for row in rows), sum(row.of or 0 for row in rows)
-        return DefectTally(panics, 0, max(panics, start_count), "start")
-    states = [row.state for row in rows]
-    seen, absent = states.count(SEEN), states.count(ABSENT)
+        counts = [(row.count, row.of) for row in rows if row.count is not None and row.of]
+        return DefectTally(sum(count for count, _of in counts), 0, sum(of for _count, of in counts), "start", absent)
+    seen, unseen = sum(row.state == SEEN for row in rows), sum(map(_is_unseen, rows))
     if defect.rare:
-        return DefectTally(seen, 0, sum(row.state == SEEN or bool(row.of) for row in rows), "run")
+        return DefectTally(seen, 0, seen + unseen, "run", absent)
     # A finished run counts even if it did not test the defect. An aborted one does not, because it was repeated.
-    untested = sum(state_in(run, defect) == NOT_TESTED for run in runs.documents)
-    return DefectTally(seen, absent, seen + absent + untested if seen or absent else 0, "run")
+    untested = sum(row.state != SEEN and not _is_unseen(row) for row in rows[: len(runs.documents)])
+    return DefectTally(seen, unseen, seen + unseen + untested if seen or unseen else 0, "run", absent)
+
+
+def _is_unseen(row: DefectRow) -> bool:
+    return row.state == ABSENT or (row.state == NOT_TESTED and bool(row.of))

@@ -36,14 +36,18 @@ def signs(records: Collection[StepRecord]) -> DefectSigns:
     results = checks_in(records)
     checks = [result.defect_signs for result in results if result.defect_signs]
     # Only a check that comes before a service's deletion can see its command.
-    commands = max((check.commands for check in checks), key=lambda found: found.dropped or 0, default=Commands())
+    commands = max(
+        (check.commands for check in checks),
+        key=lambda found: -1 if found.dropped is None else found.dropped,
+        default=Commands(),
+    )
     combined = checks[-1] | DefectSigns(commands=commands) if checks else DefectSigns()
     lists = [record.rpcs["ListContainers"] for record in records if "ListContainers" in record.rpcs]
-    if revived := sum(calls.revived or 0 for calls in lists):
+    if revived := sum(calls.revived for calls in lists if calls.revived):
         combined.revived = revived
     for read_back in (result.read_back for result in results):
         if read_back.races:
-            combined.races = read_back.races | Races(wrong_replies=read_back.replies.wrong or 0)
+            combined.races = read_back.races | Races(wrong_replies=read_back.replies.wrong)
     return combined
 
 
@@ -64,8 +68,9 @@ def _row(defect: Defect, run: MeasuredRun) -> DefectRow:
         return DefectRow(state=NOT_TESTED, note="a simulated manager cannot rule it out")
     if sighting is None:
         return DefectRow(state=NOT_TESTED, note="this run could not show it")
-    if defect.rare and run.reproduces != defect.id:
-        return DefectRow(state=NOT_TESTED, count=0, of=sighting.chances, note="it is too rare for one run to rule out")
+    if not defect.is_decided_by(run.reproduces):
+        note = f"{sighting.note}, but only its reproducer can rule it out"
+        return DefectRow(state=NOT_TESTED, count=0, of=sighting.chances, note=note)
     return _answer(ABSENT, sighting)
 
 

@@ -8,8 +8,9 @@ from __future__ import annotations
 from ...module_utils.generator.phases.provoke import trials
 from ...module_utils.generator.phases.provoke.bench import SET_UP_TIMEOUT
 from ...module_utils.node.sampler import counters
-from ...module_utils.records.measurements.provoked import ProvokeResult, Scans
+from ...module_utils.records.measurements.provoked import ProvokeResult, RepeatedReports, Scans, Window
 from ...module_utils.records.measurements.tree import Measurements
+from ..measure.processes.heartbeat_commits import commits_at
 from .base import Arguments, Phase, Span
 from .folding import FoldInput
 from .step import StepOptions
@@ -36,17 +37,24 @@ class Provoke(Phase[ProvokeResult]):
         return trials.TRIALS[options["_reproduces"]].seconds
 
     def fold(self, run: FoldInput) -> Measurements:
-        """Add what the manager allocated during the trial of container scans."""
-        result = run.measurements.provoke
+        """Add what the manager allocated or committed during the trial."""
+        result, added = run.measurements.provoke, ProvokeResult()
         for manager in run.seen.resources.managers:
+            # The allocations are recorded at every scrape, but the commits only when they change.
             for series in counters.decode(manager.counters.allocated):
-                before = _between(series, result.scans.quiet_from, result.scans.measured_from)
-                after = _between(series, result.scans.measured_to, result.scans.quiet_to)
-                if before and after:
-                    scans = result.scans | Scans(allocated=after[0] - before[-1])
-                    return Measurements(provoke=result | ProvokeResult(scans=scans))
-        return Measurements()
+                if ends := _scrapes_around(result.scans, series):
+                    added.scans = result.scans | Scans(allocated=ends[1][1] - ends[0][1])
+                commits = counters.decode(manager.counters.commits)
+                if len(commits) == 1 and (ends := _scrapes_around(result.heartbeats, series)):
+                    before, after = (commits_at(commits[0], at) for at, _value in ends)
+                    added.heartbeats = result.heartbeats | RepeatedReports(commits=int(after - before))
+        return Measurements(provoke=result | added) if added else Measurements()
 
 
-def _between(series: list[tuple[float, float]], began: float | None, ended: float | None) -> list[float]:
-    return [value for at, value in series if began and ended and began <= at <= ended]
+def _scrapes_around(window: Window, series: list[tuple[float, float]]) -> list[tuple[float, float]]:
+    """Return the last scrape before a measurement and the first after it, or nothing if either is missing."""
+    before, after = (
+        [scrape for scrape in series if began and ended and began <= scrape[0] <= ended]
+        for began, ended in ((window.quiet_from, window.measured_from), (window.measured_to, window.quiet_to))
+    )
+    return [before[-1], after[0]] if before and after else []

@@ -1,11 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Provoke the defect `start-panic`: start `cluster init` again and again, so that its election comes late.
+"""Provoke the defect `start-panic`: start `cluster init`, and hold its election back for longer than a fixed wait.
 
-In v1.6.0 the election usually ends while the new CA's key is generated. So each trial keeps the CA of the first start,
-and loses only Raft's files. If the API opens before the election, the process is then paused until all its timers have
-expired. After that the request for a token needs no time, but the election must still sync its vote.
+Raft logs to standard error before it calls an election, and Warren prints its progress to standard output. So a full
+pipe on standard error stops only Raft. Each trial keeps the CA of the first start, whose key takes long to generate.
 """
 
 from __future__ import annotations
@@ -13,50 +12,57 @@ from __future__ import annotations
 import contextlib
 import glob
 import os
-import signal
 import time
 from dataclasses import replace
 
 from ..system import process_program, process_table
-from . import start_crash, supervision, warren_command, warren_nodes
+from . import start_crash, supervision, warren_command
 
-RACES = 8  # the trials that must have a late election
-MAX_TRIALS = 30
-PAUSE = 2.0
-IDLE_POLLS = 4  # a process that is idle in this many polls before its election had no work that could hide the race
+RACES = 2  # the trials that must have a late election
+MAX_TRIALS = 8
+HOLD = 8.0  # seconds. A build that awaits its election hardly gives up so soon
 RAFT_FILES = "raft*"
+PIPE_BYTES = 1 << 16
 
 
-class _Watch:
-    """Follows one start. ``has_raced`` is whether the start was ahead of its election."""
+class _Hold:
+    """Follows one start, and keeps the pipe of its standard error full for HOLD once Raft awaits the election."""
 
-    def __init__(self, program: supervision.SupervisedProgram) -> None:
-        self._program = program
-        self._idle_polls = 0
-        self._was_paused = False
+    def __init__(self, pipe: int, log_file: str) -> None:
+        self._pipe, self._log_file = pipe, log_file
+        self._errors = ""
+        self.began: float | None = None
 
-    @property
-    def has_raced(self) -> bool:
-        return self._was_paused or self._idle_polls >= IDLE_POLLS
-
-    def __call__(self, pid: int) -> None:
-        if self._was_paused or not start_crash.awaits_election(process_table.read_text(self._program.log_file)):
+    def __call__(self, _pid: int) -> None:
+        if self.began is not None and time.monotonic() - self.began < HOLD:
             return
-        node = warren_nodes.behind(pid)
-        if any(map(supervision.accepts_connections, self._program.ready_ports)):
-            self._was_paused = True
-            _pause(node)
-        elif process_table.is_runnable(node) is False:
-            self._idle_polls += 1
+        with contextlib.suppress(BlockingIOError):
+            self._errors += os.read(self._pipe, PIPE_BYTES).decode(errors="replace")
+        # A build that prints nothing to standard output would be held up as a whole.
+        if self.began is None and start_crash.awaits_election(self._errors) and process_table.read_text(self._log_file):
+            self.began = time.monotonic()
+            for size in (PIPE_BYTES, 1):
+                with contextlib.suppress(BlockingIOError):
+                    while True:
+                        os.write(self._pipe, b" " * size)
 
 
-def _pause(pid: int) -> None:
-    with contextlib.suppress(ProcessLookupError):
-        os.kill(pid, signal.SIGSTOP)
-        try:
-            time.sleep(PAUSE)
-        finally:
-            os.kill(pid, signal.SIGCONT)
+def _trial(program: supervision.SupervisedProgram, starts: start_crash.StartAttempts) -> None:
+    """Count one start. Whatever its last words, it has the defect if it ends because its election is late."""
+    path = f"{program.log_file}.{starts['attempts']}.pipe"
+    os.mkfifo(path, 0o600)
+    pipe = os.open(path, os.O_RDWR | os.O_NONBLOCK)
+    hold = _Hold(pipe, program.log_file)
+    starts["attempts"] += 1
+    try:
+        supervision.start(replace(program, argv=["sh", "-c", 'exec "$@" 2>"$0"', path, *program.argv]), hold)
+        starts["races"] += hold.began is not None
+    except supervision.SupervisionError as error:  # before Raft starts, a sound build may refuse such data
+        starts["known_panics"] += bool(error.crash and hold.began is not None)
+        raise
+    finally:
+        supervision.stop(program.pid_file, 0.0)
+        os.close(pipe)
 
 
 def run(program: supervision.SupervisedProgram, retries: int, starts: start_crash.StartAttempts) -> None:
@@ -71,14 +77,10 @@ def run(program: supervision.SupervisedProgram, retries: int, starts: start_cras
     starts["races"] = 0
     supervision.start_retrying(first, retries, starts)
     try:
-        while starts["races"] < RACES and starts["attempts"] < MAX_TRIALS and not starts["known_panics"]:
-            supervision.stop(program.pid_file, 0.0)
-            supervision.remove(glob.glob(os.path.join(glob.escape(data_dir), RAFT_FILES)))
-            watch = _Watch(trial)
-            starts["attempts"] += 1
-            supervision.start(trial, watch)
-            starts["races"] += watch.has_raced
-    except supervision.SupervisionError as error:  # a sound build may refuse such data
-        starts["known_panics"] += bool(error.crash and error.crash.known)
+        supervision.stop(program.pid_file, 0.0)
+        with contextlib.suppress(supervision.SupervisionError):
+            while starts["races"] < RACES and starts["attempts"] < MAX_TRIALS and not starts["known_panics"]:
+                supervision.remove(glob.glob(os.path.join(glob.escape(data_dir), RAFT_FILES)))
+                _trial(trial, starts)
     finally:
         supervision.stop(program.pid_file, 0.0, program.unused)

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ..figures import Bytes, ContainerCount, Milliseconds, Moment, RecordCount, Seconds, ServiceCount
+from ..figures import Bytes, ContainerCount, Count, Milliseconds, Moment, RecordCount, Seconds, ServiceCount
 from ..record import ABSENT, Record
 from .defects import DefectState
 
@@ -25,6 +25,7 @@ class HeldUpdate(Record):
     """An update of a service, some of whose replacements never run."""
 
     kind: str
+    mode: str = ABSENT
     service: str
     outcome: DefectState
     replicas: int
@@ -43,7 +44,36 @@ class RemovedNode(Record):
     waited: Seconds = ABSENT
 
 
-class Scans(Record):
+class DeletedGroup(Record):
+    """The containers of one kind of service, which were in one state when their services were deleted."""
+
+    mode: str
+    state: str
+    nodes: int
+    containers: int
+    left: Sequence[str]
+
+
+class Window(Record):
+    """A measurement between two quiet times, in each of which the sampler should scrape the manager."""
+
+    quiet_from: Moment = ABSENT
+    measured_from: Moment = ABSENT
+    measured_to: Moment = ABSENT
+    quiet_to: Moment = ABSENT
+
+
+class RepeatedReports(Window):
+    """What a manager committed while it got the same heartbeats again and again."""
+
+    heartbeats: Count = ABSENT
+    reports: Count = ABSENT  # of unchanged containers
+    fewest: Count = ABSENT  # the reports on the smallest group of containers that are alike
+    allowed: Count = ABSENT  # the most commits that a sound manager makes meanwhile
+    commits: Count = ABSENT
+
+
+class Scans(Window):
     """What small lookups, and the manager's loops, cost beside large records."""
 
     by_id: Milliseconds = ABSENT  # the fastest call of each kind
@@ -51,10 +81,6 @@ class Scans(Record):
     by_node: Milliseconds = ABSENT
     services: ServiceCount = ABSENT  # there are as many lookups of each kind
     stored: Bytes = ABSENT  # the size of all container records
-    quiet_from: Moment = ABSENT
-    measured_from: Moment = ABSENT
-    measured_to: Moment = ABSENT
-    quiet_to: Moment = ABSENT
     allocated: Bytes = ABSENT  # by the manager, between a scrape before the measurement and one after it
 
 
@@ -73,6 +99,8 @@ class ProvokeResult(Record):
     exit_loops: Sequence[ExitLoop] = ABSENT
     updates: Sequence[HeldUpdate] = ABSENT
     removed_node: RemovedNode = ABSENT
+    deleted: Sequence[DeletedGroup] = ABSENT
+    heartbeats: RepeatedReports = ABSENT
     scans: Scans = ABSENT
     races: Sequence[RacedReports] = ABSENT
     started: Moment = ABSENT

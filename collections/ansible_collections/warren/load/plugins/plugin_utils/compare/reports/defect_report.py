@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from ....module_utils.text.units import all_of
 from ...display.blocks import Note
 from ...report.model import CaseState, JUnitCase
-from ..defects import NOT_FIXED, NOT_RULED_OUT, RARER, RELAPSED, REPAIRED, UNDECIDED, DefectChange
+from ..defects import NOT_FIXED, NOT_RULED_OUT, NOT_SEEN, RARER, RELAPSED, REPAIRED, UNDECIDED, DefectChange
 from .cause_blocks import Block, at_size
 from .set_report import with_blocks
 
@@ -38,17 +38,23 @@ def relapses(changes: Iterable[DefectChange], size: str = "") -> Iterator[Block]
 
 
 def repairs(changes: Sequence[DefectChange]) -> list[Block]:
-    """Return one block for all repaired defects, with the setting that fails a run on a regression."""
-    if not (repaired := [change for change in changes if change.verdict == REPAIRED]):
-        return []
-    names = all_of([change.defect.id for change in repaired])
-    ids = ",".join(change.defect.id for change in changes if change.listed or change in repaired)
-    hint = f"To fail any run that shows a relapse, set warren_load_fixed={ids}"
-    title = f"The defects {names} are repaired." if repaired[1:] else f"The defect {names} is repaired."
-    evidence = [f"In the base, {change.defect.symptom} ({change.base.text('base')})." for change in repaired]
-    return [
-        Block("pass", title, evidence=evidence, effects=[] if all(change.listed for change in repaired) else [hint])
-    ]
+    """Return a block for the defects that are repaired, and one for those that only their reproducer can decide."""
+    blocks = []
+    for verdict in (REPAIRED, NOT_SEEN):
+        if not (gone := [change for change in changes if change.verdict == verdict]):
+            continue
+        ids = [change.defect.id for change in gone]
+        subject = f"The defects {all_of(ids)} are" if ids[1:] else f"The defect {ids[0]} is"
+        evidence = [f"In the base, {change.defect.symptom} ({change.base.text('base')})." for change in gone]
+        if verdict == REPAIRED:
+            listed = ",".join(change.defect.id for change in changes if change.listed or change in gone)
+            hint = f"To fail any run that shows a relapse, set warren_load_fixed={listed}"
+            title, effects = f"{subject} repaired.", [] if all(change.listed for change in gone) else [hint]
+        else:
+            hint = f"This load can miss a half-done fix. To rule that out, run qualify.yml with part={','.join(ids)}"
+            title, effects = f"{subject} no longer seen.", [hint]
+        blocks.append(Block("pass", title, evidence=evidence, effects=effects))
+    return blocks
 
 
 def most_telling(changes: Iterable[DefectChange]) -> list[DefectChange]:
@@ -86,8 +92,8 @@ def remarks(changes: Sequence[DefectChange]) -> list[Note]:
     listed_unchanged = [change for change in changes if change.listed and not change.differs]
     for title, group in (
         ("Seen in both programs", seen_in_both),
-        ("Listed as fixed, and absent", [change for change in listed_unchanged if change.new.absent]),
-        ("Listed as fixed, but not tested", [change for change in listed_unchanged if not change.new.absent]),
+        ("Listed as fixed, and not seen", [change for change in listed_unchanged if change.new.unseen]),
+        ("Listed as fixed, but not tested", [change for change in listed_unchanged if not change.new.unseen]),
     ):
         items += [Note(f"{title}: {all_of([change.defect.id for change in group])}.")] if group else []
     return items
@@ -95,7 +101,7 @@ def remarks(changes: Sequence[DefectChange]) -> list[Note]:
 
 def case(change: DefectChange) -> JUnitCase:
     """Return the JUnit test case of a defect."""
-    decided = change.new.absent or change.differs if change.listed else change.verdict != UNDECIDED
+    decided = change.new.unseen or change.differs if change.listed else change.verdict != UNDECIDED
     state: CaseState = "failure" if not change.green else "passed" if decided else "skipped"
     text = _line(change)
     test_case = JUnitCase(JUNIT_CLASS, f"{change.defect.id}: no relapse", state, kind=change.verdict, output=text)

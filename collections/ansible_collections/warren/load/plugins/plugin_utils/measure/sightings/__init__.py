@@ -4,8 +4,11 @@
 """Detect the known defects in a run's measurements.
 
 A rule returns a Sighting with a count if the defect showed, one without if the run would have shown it, and None if
-the measurements cannot tell. This package states the rules and their thresholds. docs/known-defects.md tells users
-what each defect is, and what `seen`, `absent` and `not tested` mean.
+the measurements cannot tell. A sighting without a count is `absent` only in the defect's reproducer, whose load shows a
+half-done fix. Comparisons use those of other runs to find a relapse.
+
+This package states the rules and their thresholds. docs/known-defects.md tells users what each defect is, and what
+`seen`, `absent` and `not tested` mean.
 
 Cases with another explanation are subtracted from the count. They can prevent `absent`, but the others still count.
 """

@@ -76,9 +76,11 @@ class MeasuredRun(t.NamedTuple):
         return sighting._replace(doubt=self.trouble) if sighting.times and not self.measurements.faults.count else None
 
 
-def share(times: int, chances: int, noun: str, predicate: str) -> Sighting | None:
-    """Return a sighting such as "3 of 10 records stayed", or None if there were no chances."""
-    return Sighting(times, chances, f"{times} of {pluralize(chances, noun)} {predicate}") if chances else None
+def share(times: int | None, chances: int | None, noun: str, predicate: str) -> Sighting | None:
+    """Return a sighting such as "3 of 10 records stayed", or None if there were no chances, or a count is missing."""
+    if times is None or not chances:
+        return None
+    return Sighting(times, chances, f"{times} of {pluralize(chances, noun)} {predicate}")
 
 
 def only_seen(times: int | None, noun: str, predicate: str) -> Sighting | None:

@@ -10,7 +10,7 @@ import typing as t
 from ....module_utils.api import known_defects as known
 from ....module_utils.api.timers import LONG_BACK_OFF, NODE_DOWN_WITHIN, RECONCILER_TICK
 from ....module_utils.node.faults.fault_kinds import FATAL, UNRESPONSIVE_KINDS
-from ....module_utils.node.processes.start_trials import RACES
+from ....module_utils.node.processes.start_trials import HOLD, RACES
 from ....module_utils.records.cluster_view import ManagerRow
 from ....module_utils.records.shapes import load
 from ....module_utils.text.units import pluralize
@@ -24,6 +24,7 @@ if t.TYPE_CHECKING:
 
 # The reproducers of manager-restart, manager-outage and failover inject a second fault, since a repair may work once.
 REPRODUCER_FAULTS = 2
+JOINED_MANAGERS = 3  # likewise, a second manager joins the first two
 
 
 def _after_faults(run: MeasuredRun, defect: known.Defect, deciding: int, sighting: Sighting | None) -> Sighting | None:
@@ -34,15 +35,14 @@ def _after_faults(run: MeasuredRun, defect: known.Defect, deciding: int, sightin
 
 
 def _start_panic(run: MeasuredRun) -> Sighting | None:
-    """Seen if a start panicked. Absent if none did, although RACES of them were ahead of their election."""
+    """Seen if a start ended before its election. Absent if none did, although RACES of them had to wait for it."""
     starts = run.measurements.manager_starts
-    sighting = share(starts.known_panics or 0, starts.attempts or 0, "start", "panicked")
+    sighting = share(starts.known_panics, starts.attempts, "start", "ended before the election")
     if sighting is None or sighting.times or run.reproduces != known.START_PANIC.id:
         return sighting
-    races = starts.races or 0
-    if races < RACES:
-        return sighting._replace(doubt=f"only {races} had to wait for the election, and it takes {RACES} to tell")
-    return sighting._replace(note=f"{sighting.note}, although {races} had to wait for the election")
+    if starts.races is None or starts.races < RACES:
+        return sighting._replace(doubt=f"fewer than {RACES} had to wait for it")
+    return sighting._replace(note=f"{sighting.note}, although {starts.races} had to wait {HOLD:g} s for it")
 
 
 def _register_crash(run: MeasuredRun) -> Sighting | None:
@@ -64,16 +64,20 @@ def _register_crash(run: MeasuredRun) -> Sighting | None:
 
 
 def _manager_join(run: MeasuredRun) -> Sighting | None:
-    """Seen if a join failed over a certificate. Absent if several managers formed a cluster with TLS."""
+    """Seen if a manager gave up joining. Absent if JOINED_MANAGERS formed a cluster with TLS."""
     if failed := run.measurements.manager_starts.failed_joins:
-        return only_seen(failed, "manager", "could not join, for lack of a certificate or the CA")
+        return only_seen(failed, "manager", "could not join")
     managers = load(list[ManagerRow], run.environment.get("managers") or [])
     voters = sum(bool(manager.tls and manager.reachable and len(manager.voters or ()) > 1) for manager in managers)
-    return Sighting(0, voters - 1, f"{voters} managers formed a cluster with TLS") if voters > 1 else None
+    note = f"{voters} managers formed a cluster with TLS"
+    return Sighting(0, voters - 1, note) if voters >= JOINED_MANAGERS else None
 
 
 def _manager_restart(run: MeasuredRun) -> Sighting | None:
-    """Seen if a restarted manager exited, or never served the whole state. Absent if each served it and stayed up."""
+    """Seen if a restarted manager exited, or never served the whole state. Absent if each served it and stayed up.
+
+    The reproducer also needs one of them to start from a snapshot.
+    """
     restarts = [
         restart for episode in fault_episodes.each(run.measurements) for restart in fault_restarts.recorded(episode)
     ]
@@ -88,6 +92,8 @@ def _manager_restart(run: MeasuredRun) -> Sighting | None:
         return None
     snapshots = sum(bool(restart.snapshot) for restart in restarts)
     note = f"{pluralize(len(restarts), 'restart')}, {snapshots or 'none'} after a snapshot"
+    if not snapshots and run.reproduces == known.MANAGER_RESTART.id:
+        return Sighting(0, 0, f"{pluralize(len(restarts), 'restart')} worked", "none was seen to start from a snapshot")
     return _after_faults(run, known.MANAGER_RESTART, len(restarts), Sighting(0, len(restarts), note))
 
 
@@ -101,9 +107,9 @@ def _manager_faults(run: MeasuredRun) -> Iterator[tuple[Measurements, str, float
     for episode in fault_episodes.each(run.measurements):
         for fault in episode.faults.faults[-1:] if episode.loss else ():
             hit_manager = fault.target == episode.failover.was and not fault.proof.miss
-            if hit_manager and fault.kind in UNRESPONSIVE_KINDS:
-                end = fault.end or episode.recovery.ended or 0.0
-                yield episode, fault.kind, end - (fault.start or end)
+            end = fault.end or episode.recovery.ended
+            if hit_manager and fault.kind in UNRESPONSIVE_KINDS and fault.start and end:
+                yield episode, fault.kind, end - fault.start
 
 
 def _manager_outage(run: MeasuredRun) -> Sighting | None:
@@ -111,24 +117,35 @@ def _manager_outage(run: MeasuredRun) -> Sighting | None:
 
     Also seen if a worker's share of the containers, or half of them, ended after a cut of at least NODE_DOWN_WITHIN.
     Otherwise absent if the manager marked no worker down after such a cut. A pause as long only adds to that evidence.
+    The reproducer also needs the manager to mark a dead worker down in less time than the outages lasted.
     """
-    workers_down = workers = outages = 0
+    workers_down = workers = 0
+    survived: list[float] = []
     for episode, kind, held_seconds in _manager_faults(run):
-        loss, failover = episode.loss, episode.failover
-        marked_down = loss.down or 0
+        loss, failover, expected = episode.loss, episode.failover, episode.recovery.expected
+        if loss.down is None or not (loss.workers and failover.imposed):
+            continue
         # A worker that is marked down later was slow to return. After a pause, heartbeats race the reconciler.
-        promptly = (loss.detection.low or 0.0) <= held_seconds + RECONCILER_TICK
+        is_late = loss.detection.low is not None and loss.detection.low > held_seconds + RECONCILER_TICK
         is_long = held_seconds * run.clock_factor >= NODE_DOWN_WITHIN and failover.recovered
         outlasted = kind == "cut" and is_long
-        outages += bool(is_long and failover.imposed and not marked_down)
         # Workers can be back before the first poll. The only sign is then that Warren gave up their containers.
-        stopped, expected = loss.bystanders or 0, episode.recovery.expected or 0
-        gave_up = stopped * max(2, loss.workers or 0) >= expected > 0
-        if outlasted and not marked_down and gave_up and failover.imposed:
-            return share(min(stopped, expected), expected, "container", "ended with the outage")
-        if (promptly if marked_down else outlasted) and failover.imposed:
-            workers_down, workers = max(workers_down, marked_down), max(workers, loss.workers or 0)
-    return _after_faults(run, known.MANAGER_OUTAGE, outages, share(workers_down, workers, "worker", "went down"))
+        if is_long and not loss.down and loss.bystanders is not None and expected:
+            if outlasted and loss.bystanders * max(2, loss.workers) >= expected:
+                return share(min(loss.bystanders, expected), expected, "container", "ended with the outage")
+            survived.append(held_seconds)
+        if not is_late if loss.down else outlasted:
+            workers_down, workers = max(workers_down, loss.down), max(workers, loss.workers)
+    sighting = share(workers_down, workers, "worker", "went down")
+    is_proof = sighting and not workers_down and survived and run.reproduces == known.MANAGER_OUTAGE.id
+    if sighting and is_proof and not _notices_loss_within(run, min(survived)):
+        return sighting._replace(doubt=f"a dead worker was not seen to go down within {min(survived):.0f} s either")
+    return _after_faults(run, known.MANAGER_OUTAGE, len(survived), sighting)
+
+
+def _notices_loss_within(run: MeasuredRun, seconds: float) -> bool:
+    losses = (episode.loss for episode in fault_episodes.each(run.measurements) if not episode.failover.was)
+    return any(loss.down and loss.detection.low is not None and loss.detection.low < seconds for loss in losses)
 
 
 def _failover(run: MeasuredRun) -> Sighting | None:
@@ -138,14 +155,16 @@ def _failover(run: MeasuredRun) -> Sighting | None:
     """
     total_lost = workers = changes = 0
     for episode, kind, _held in _manager_faults(run) if run.real_workers else ():
-        workers_lost = (episode.loss.workers or 0) - (episode.loss.ready_end or 0)
+        if episode.loss.workers is None or episode.loss.ready_end is None:
+            continue
+        workers_lost = episode.loss.workers - episode.loss.ready_end
         return_times = episode.recovery.back
         # A hybrid manager's worker goes down with it. A manager that comes back may forward the workers' calls.
         workers_lost -= episode.failover.was in return_times and workers_lost > 0
         followed = kind in FATAL and return_times and all(return_times.values())
         changes += bool(episode.failover.leader)
         if episode.failover.leader and (workers_lost or followed):
-            total_lost, workers = max(total_lost, workers_lost), max(workers, episode.loss.workers or 0)
+            total_lost, workers = max(total_lost, workers_lost), max(workers, episode.loss.workers)
     sighting = share(total_lost, workers, "worker", "did not follow the leader")
     if sighting and not total_lost and run.reproduces == known.FAILOVER.id and run.measurements.scale.unconverged != 0:
         return sighting._replace(doubt="they were not seen to start further containers")
@@ -155,9 +174,9 @@ def _failover(run: MeasuredRun) -> Sighting | None:
 def _reconnect(run: MeasuredRun) -> Sighting | None:
     """Seen if a living worker, once refused, made no attempt for LONG_BACK_OFF. Absent if it never waited so long."""
     step, resources = run.measurements.reconnects, run.measurements.resources
-    if step.longest_wait is None:
+    if step.longest_wait is None or step.attempts is None:
         return None
-    attempts = f"{pluralize(step.attempts or 0, 'attempt')} to connect"
+    attempts = f"{pluralize(step.attempts, 'attempt')} to connect"
     is_alive = any(row.name == step.worker and not (row.ended or row.restarts) for row in resources.workers)
     if not (step.attempts and is_alive):
         doubt = "none was seen to be refused" if is_alive else "it was not seen to live on"

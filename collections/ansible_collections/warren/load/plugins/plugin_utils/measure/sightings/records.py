@@ -16,7 +16,7 @@ from .evidence import MeasuredRun, Rule, Sighting, only_seen, share
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from ....module_utils.records.measurements.provoked import RacedReports
+    from ....module_utils.records.measurements.provoked import DeletedGroup, RacedReports
 
 # A small lookup has read the large records too if it takes so many times as long as one by id, and so much more.
 SCAN_RATIO, SCAN_MILLISECONDS = 3.0, 2.0
@@ -25,10 +25,10 @@ SCAN_RATIO, SCAN_MILLISECONDS = 3.0, 2.0
 def deletion_outcomes(run: MeasuredRun) -> Fates:
     settle = record_fates(run.measurements, "settle")
     # Unlike a purge, a settle step does not wait for the reconciler, which may not have seen the last round's deletes.
-    if (run.measurements.settle.seconds or 0.0) * run.clock_factor < 2 * RECONCILER_TICK:
+    seconds, expected = run.measurements.settle.seconds, run.measurements.await_.expected
+    if seconds is None or seconds * run.clock_factor < 2 * RECONCILER_TICK:
         rounds = len(run.measurements.settle.round_times)
-        expected = run.measurements.await_.expected or 0
-        recent = min(settle.untouched, expected // rounds) if rounds > 1 else settle.untouched
+        recent = min(settle.untouched, expected // rounds) if expected and rounds > 1 else settle.untouched
         settle = settle._replace(untouched=settle.untouched - recent, undecided=settle.undecided + recent)
     purges = record_fates(run.measurements, "cleanup"), record_fates(run.measurements, "hold.churn")
     fates = Fates(*map(sum, zip(settle, *purges, strict=True)))
@@ -37,11 +37,25 @@ def deletion_outcomes(run: MeasuredRun) -> Fates:
     return fates._replace(marked=fates.marked + fates.forgotten - forgotten, forgotten=forgotten)
 
 
+def left_by_deletes(groups: Sequence[DeletedGroup], noun: str, predicate: str) -> Sighting | None:
+    """Seen if a delete left any container behind. Absent if none did, and each kind of service was on several nodes."""
+    sighting = share(sum(len(group.left) for group in groups), sum(g.containers for g in groups), noun, predicate)
+    if sighting is None:
+        return None
+    if first := next((group for group in groups if group.left), None):
+        return sighting._replace(example=f"the {first.state} container {first.left[0]} of a {first.mode} service")
+    if modes := {group.mode for group in groups} - {group.mode for group in groups if group.nodes > 1}:
+        return sighting._replace(doubt=f"no {min(modes)} service had containers on several nodes")
+    return sighting
+
+
 def _records(run: MeasuredRun) -> Sighting | None:
     """Seen if a deleted service's record outlasted a pass of the reconciler. Absent if Warren removed all of them.
 
     A record does not count if it stayed because a hollow worker forgot to report the stop.
     """
+    if run.reproduces == known.RECORDS.id:
+        return run.at_usual_pace(left_by_deletes(run.measurements.provoke.deleted, "record", "stayed"))
     fates = deletion_outcomes(run)
     # A marked record waits for its worker's report, which a fault or an overload can hold up.
     if fates.untouched:
@@ -69,8 +83,8 @@ def _revived_records(run: MeasuredRun) -> Sighting | None:
     measured = run.measurements
     if run.reproduces == known.REVIVED_RECORDS.id:
         return _revived_when_provoked(measured.provoke.races) if measured.provoke.races else None
-    revived = measured.defect_signs.revived or 0
-    retired = (measured.retired.observed or 0) + (measured.failing.ended or 0) + deletion_outcomes(run).removed
+    revived = measured.defect_signs.revived or 0  # it is stored only if any came back
+    retired = sum(filter(None, (measured.retired.observed, measured.failing.ended, deletion_outcomes(run).removed)))
     return share(revived, max(revived, retired), "retired record", "came back")
 
 
@@ -79,12 +93,15 @@ def _removed_nodes(run: MeasuredRun) -> Sighting | None:
     node = run.measurements.provoke.removed_node
     if not node:
         return only_seen(run.measurements.cleanup.stuck, "record", "stayed on a removed node")
-    after = f"{number(node.waited or 0.0)} s after RemoveNode of {node.node}"
+    if node.waited is None:
+        return None
+    after = f"{number(node.waited)} s after RemoveNode of {node.node}"
     if node.not_replaced:
-        return share(node.not_replaced, node.replicas or 0, "replica", f"had no replacement {after}")
-    if node.records_left:
-        return share(node.records_left, node.records or 0, "record", f"stayed in spite of a purge, {after}")
-    return Sighting(0, node.records or 0, f"{node.replicas} replicas were replaced and all records gone {after}")
+        return share(node.not_replaced, node.replicas, "replica", f"had no replacement {after}")
+    sighting = share(node.records_left, node.records, "record", f"stayed in spite of a purge, {after}")
+    if sighting is None or sighting.times:
+        return sighting
+    return sighting._replace(note=f"{node.replicas} replicas were replaced and all records gone {after}")
 
 
 def _container_scans(run: MeasuredRun) -> Sighting | None:

@@ -17,7 +17,7 @@ from .evidence import MeasuredRun, Rule, Sighting, share
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from ....module_utils.records.measurements.provoked import ExitLoop, HeldUpdate
+    from ....module_utils.records.measurements.provoked import ExitLoop, HeldUpdate, RepeatedReports
 
 # Probabilities of a spread under random placement: at most CROWDED shows the defect, and at least EVEN rules it out.
 CROWDED, EVEN = 0.001, 0.01
@@ -32,9 +32,11 @@ def _placed_by_node(run: MeasuredRun) -> list[int]:
     if signs.first_replicas:
         return list(signs.first_replicas.values())
     # A crash or overload can prevent the checks, and a journal of release 0.6 has only their totals.
-    placed, nodes = signs.placement.containers or 0, signs.placement.nodes or 0
+    placed, nodes = signs.placement.containers, signs.placement.nodes
     await_counts = [] if measured.faults.count else list(measured.await_.placement.values())
-    return await_counts if nodes in (0, len(await_counts)) else [(placed + index) // nodes for index in range(nodes)]
+    if not (placed and nodes) or nodes == len(await_counts):
+        return await_counts
+    return [(placed + index) // nodes for index in range(nodes)]
 
 
 def _placement(run: MeasuredRun) -> Sighting | None:
@@ -46,7 +48,9 @@ def _placement(run: MeasuredRun) -> Sighting | None:
     It is not absent if the services favour the same nodes. With a replica for each worker, that looks even.
     """
     placement = run.measurements.defect_signs.placement
-    workers = (run.environment.get("workers_ready") or 0) - (placement.unequal or 0)
+    if not (workers := run.environment.get("workers_ready")):
+        return None
+    workers -= placement.unequal or 0  # unless some were found to differ, all workers count
     # Workers that joined during the run had fewer chances to get containers, so ignore that many of the emptiest.
     counts = sorted(_placed_by_node(run), reverse=True)[:workers]
     placed = sum(counts)
@@ -58,12 +62,26 @@ def _placement(run: MeasuredRun) -> Sighting | None:
         node_count = len(crowded_counts) if crowded_counts[1:] else "one"
         return share(sum(crowded_counts), placed, "container", f"on {node_count} of {workers} nodes")
     # v1.6.0 also fills two nodes evenly, one after the other, if the first goes down.
-    services_are_spread = 0 < (placement.services or 0) <= 5 * (placement.spread or 0)
+    services_are_spread = placement.services and placement.spread and placement.services <= 5 * placement.spread
     avoids_a_worker = len(counts) < workers and workers * (1 - 1 / workers) ** placed <= CROWDED
     note = f"{placed} containers on {len(counts)} of {workers} nodes, at most {counts[0]} on one"
     if services_are_spread and chance >= EVEN and not avoids_a_worker:
         return Sighting(0, placed, note)
     return run.undecided(known.PLACEMENT, note, "that is neither crowded nor as even as chance")
+
+
+def _heartbeats_when_provoked(beats: RepeatedReports) -> Sighting | None:
+    """Seen if the commits exceed a sound manager's. Absent if not, although those of any one group would have."""
+    if not (beats.heartbeats and beats.reports and beats.fewest and beats.allowed):
+        return None
+    sent = f"{beats.heartbeats} heartbeats with {beats.reports} unchanged reports"
+    if beats.commits is None:
+        return Sighting(0, 0, f"it sent {sent}", doubt="the manager's commits were not read in time")
+    note = f"{sent} made {pluralize(beats.commits, 'commit')}"
+    if beats.commits > beats.allowed:
+        return Sighting(min(beats.commits - beats.allowed, beats.reports), beats.reports, note)
+    too_few = beats.fewest <= beats.allowed
+    return Sighting(0, beats.reports, note, doubt="that is too few heartbeats to tell" if too_few else "")
 
 
 def _heartbeats(run: MeasuredRun) -> Sighting | None:
@@ -72,10 +90,14 @@ def _heartbeats(run: MeasuredRun) -> Sighting | None:
     The commits come from the leader's /metrics under steady load, less those that the run's own writes can explain.
     Hollow workers that report only changes cannot rule the defect out.
     """
+    if run.reproduces == known.HEARTBEATS.id:
+        return _heartbeats_when_provoked(run.measurements.provoke.heartbeats)
     counts = run.measurements.defect_signs.heartbeats
-    containers, reports, commits = counts.containers or 0, counts.reports or 0, counts.commits or 0
-    other_commits, max_other_commits = counts.others or 0, counts.others_most or 0
-    if reports < MIN_REPORTS:
+    containers, reports, commits = counts.containers, counts.reports, counts.commits
+    other_commits, max_other_commits = counts.others, counts.others_most
+    if not (containers and reports) or reports < MIN_REPORTS:
+        return None
+    if commits is None or other_commits is None or max_other_commits is None:
         return None
     sighting = share(min(commits - other_commits, reports), reports, "unchanged report", "made a commit")
     if commits - max_other_commits >= reports / 4:
@@ -89,8 +111,7 @@ def _heartbeats(run: MeasuredRun) -> Sighting | None:
     few_commits = commits - other_commits < reports / 4 and commits - max_other_commits < containers / 2
     if few_commits and reports_arrived and other_commits <= 2 * reports:
         return Sighting(0, reports, f"{pluralize(commits, 'commit')} in all, beside {reports} unchanged reports")
-    note = f"{pluralize(commits, 'commit')} beside {reports} unchanged reports"
-    return run.undecided(known.HEARTBEATS, note, run.trouble or "that is too few for one each, and too many for none")
+    return None
 
 
 def _back_off_when_provoked(loops: Sequence[ExitLoop]) -> Sighting:
@@ -104,7 +125,9 @@ def _back_off_when_provoked(loops: Sequence[ExitLoop]) -> Sighting:
         note = f"{len(prompt)} of {len(loops)} services that keep exiting were replaced as promptly as at first"
         return Sighting(len(prompt), len(loops), note, example=example)
     if unclear := next((loop for loop in loops if loop.outcome != known.ABSENT), None):
-        note = f"{unclear.service}, which {unclear.kind}, waited up to {number(max(unclear.waits, default=0))} s"
+        if not unclear.waits:
+            return Sighting(0, 0, f"{unclear.service} {unclear.kind}", doubt="none of its containers got that far")
+        note = f"{unclear.service}, which {unclear.kind}, waited up to {number(max(unclear.waits))} s"
         return Sighting(0, 0, note, doubt="a pass of the reconciler can take as long")
     shortest = min(max(loop.waits) for loop in loops)
     return Sighting(
@@ -122,9 +145,9 @@ def _back_off(run: MeasuredRun) -> Sighting | None:
         return _back_off_when_provoked(loops)
     failing = run.measurements.failing
     replaced, replicas = failing.replacements.n, failing.replicas
-    if not (replaced and replicas):
+    if not (replaced and replicas and failing.seconds):
         return None
-    cycle = (failing.seconds or 0.0) / (1 + replaced / replicas)
+    cycle = failing.seconds / (1 + replaced / replicas)
     scaled_cycle = cycle * run.clock_factor
     note = f"{pluralize(replaced, 'replacement')}, of each replica every {number(cycle)} s"
     if scaled_cycle <= PROMPT_CYCLE and replaced >= MIN_REPLACEMENTS * replicas:
@@ -138,7 +161,8 @@ def _rolling_update_when_provoked(updates: Sequence[HeldUpdate]) -> Sighting:
     """Seen if a service lost a second replica before the first was replaced. Absent if none did in all the time."""
     if hasty := [update for update in updates if update.outcome == known.SEEN]:
         first = hasty[0]
-        example = f"{first.service}, whose replacements {first.kind}, had {first.fewest} of {first.replicas} replicas"
+        service = f"the {first.mode} service {first.service}" if first.mode else first.service
+        example = f"{service}, whose replacements {first.kind}, had {first.fewest} of {first.replicas} replicas"
         note = f"{len(hasty)} of {len(updates)} updates stopped a replica before the previous one was replaced"
         return Sighting(len(hasty), len(updates), note, example=example)
     if stuck := next((update for update in updates if update.outcome != known.ABSENT), None):
@@ -158,12 +182,17 @@ def _rolling_update(run: MeasuredRun) -> Sighting | None:
     services_down = tested = 0
     certain = True
     for update in rollouts(run.measurements).values():
-        services, replicas, lost = update.services or 0, update.before or 0, int(update.services_down.value or 0)
-        if isinstance(update, RollingUpdateResult) and update.retired and replicas > services:
+        services, replicas, lost = update.services, update.before, update.services_down.value
+        if not (isinstance(update, RollingUpdateResult) and update.retired):
+            continue
+        if services is None or replicas is None or lost is None:
+            certain = False
+        elif replicas > services:
             # Any update may stop a service's only replica. With a mean below two, all services but one may have one.
             single_replica = services - 1 if replicas < 2 * services else 0
-            services_down, tested = services_down + max(0, lost - single_replica), tested + services - single_replica
-            lacked_two = (update.most_unavailable.value or 0) > 1
+            services_down += max(0, int(lost) - single_replica)
+            tested += services - single_replica
+            lacked_two = update.most_unavailable.value is None or update.most_unavailable.value > 1
             certain = certain and not (update.unconverged or update.services_down.high or lacked_two)
     return share(services_down, tested, "service", "lost all replicas at once") if services_down or certain else None
 

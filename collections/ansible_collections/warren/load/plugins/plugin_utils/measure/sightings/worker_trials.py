@@ -38,13 +38,16 @@ _WORDING = {
     ),
     known.REPLY_SIZE.id: _Wording(
         "container",
-        "failed to start or stop while the worker's list was above 4 MiB",
-        {"rejected": "did not start or stop, because the worker rejected a list above 4 MiB"},
+        "failed to start or stop while the worker's list had 12 MB",
+        {"rejected": "did not start or stop, because the worker rejected a list of 12 MB"},
     ),
     known.DATA_FOLDER.id: _Wording(
         "container",
         "failed to start with a relative --data-dir",
-        {"relative": "failed to start with a relative --data-dir, while an absolute one worked"},
+        {
+            "relative": "failed to start with a relative --data-dir, while an absolute one worked",
+            "manager": "would get a relative path from `cluster init`, which only `worker start` makes absolute",
+        },
     ),
     known.ORPHANS.id: _Wording(
         "container",
@@ -61,6 +64,7 @@ _WORDING = {
         {
             "completed": "stayed in containerd after an exit with code 0",
             "killed": "stayed in containerd after a kill",
+            "unstarted": "stayed in containerd after a failed start",
             "retired-while-down": "that Warren retired while the worker was down stayed in containerd",
             "killed-while-down": "that ended while the worker was down stayed in containerd",
             "retired-after-restart": "that Warren retired after the worker's restart stayed in containerd",
@@ -83,7 +87,7 @@ _WORDING = {
         },
     ),
 }
-_PULLED_FOR = {"together": "that started together", "later": "that started once the image was there"}
+_PULLED_FOR = {"together": "that started together", "later": "of other services, once the image was there"}
 # A few pulls in parallel, or one more to refresh the tag, are not one for each container.
 MAX_PULLS_PER_CONTAINER = 0.5
 
@@ -94,7 +98,7 @@ def tried(run: MeasuredRun) -> Sighting | None:
     if trial.defect == known.IMAGE_PULLS.id:
         sighting = _pulls(trial.cases)
     else:
-        sighting = _counted(trial.cases, trial.tried or 0, _WORDING[trial.defect])
+        sighting = _counted(trial.cases, trial.tried or sum(case.of for case in trial.cases), _WORDING[trial.defect])
     if sighting.times:
         return run.at_usual_pace(sighting)
     if trial.obstacle:

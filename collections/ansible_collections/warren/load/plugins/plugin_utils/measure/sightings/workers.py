@@ -13,10 +13,22 @@ from ....module_utils.api.worker_limits import TOO_LARGE
 from ..containers.rollouts import rollouts
 from ..processes.process_figures import worker_rows
 from .evidence import MeasuredRun, Rule, Sighting, only_seen, share
-from .records import deletion_outcomes
+from .records import deletion_outcomes, left_by_deletes
 from .worker_trials import tried
 
 _RELATIVE_PATH = re.compile(r"shim task: mkdir [\w.]")  # containerd's words
+
+
+def _orphans_when_provoked(run: MeasuredRun) -> Sighting | None:
+    """Absent only if a real worker stopped its containers, and those on several nodes all got the order."""
+    on_worker = tried(run)
+    orders = run.at_usual_pace(left_by_deletes(run.measurements.provoke.deleted, "container", "had no order to stop"))
+    if seen := next((sighting for sighting in (on_worker, orders) if sighting and sighting.times), None):
+        return seen
+    if on_worker is None or orders is None:
+        return None
+    note = f"{on_worker.note}, and {orders.note}"
+    return Sighting(0, on_worker.chances + orders.chances, note, on_worker.doubt or orders.doubt)
 
 
 def _orphans(run: MeasuredRun) -> Sighting | None:
@@ -42,16 +54,19 @@ def _stop_reports(run: MeasuredRun) -> Sighting | None:
         return None
     measured, unreported, retired = run.measurements, 0, 0
     for rollout in rollouts(measured).values() if measured.retired.observed else ():
-        if rollout.not_stopped is None:
+        if rollout.not_stopped is None or rollout.unconverged is None:
+            continue
+        if not (rollout.before and rollout.services and rollout.retired):
             continue
         # The stops of an unfinished service may still be on their way.
-        pending = math.ceil((rollout.before or 0) * (rollout.unconverged or 0) / (rollout.services or 1))
+        pending = math.ceil(rollout.before * rollout.unconverged / rollout.services)
         unreported += max(0, rollout.not_stopped - pending)
-        retired += max(0, (rollout.retired or 0) - pending)
+        retired += max(0, rollout.retired - pending)
     # A container that kept running had no stop to report.
-    unreported = max(0, unreported - (measured.retired.not_stopped or 0)) + (measured.failing.unreported or 0)
-    stops = retired + (measured.failing.leak_rate.n or 0)
-    return run.at_usual_pace(share(unreported, stops, "stop", "went unreported"))
+    unreported = max(0, unreported - (measured.retired.not_stopped or 0))
+    if measured.failing.unreported is not None and measured.failing.leak_rate.n:
+        unreported, retired = unreported + measured.failing.unreported, retired + measured.failing.leak_rate.n
+    return run.at_usual_pace(share(unreported, retired, "stop", "went unreported"))
 
 
 def _reply_size(run: MeasuredRun) -> Sighting | None:
@@ -74,12 +89,12 @@ def _forgotten_containers(run: MeasuredRun) -> Sighting | None:
     Only its reproducer tests both.
     """
     not_stopped = _exempt_stops(run, known.FORGOTTEN_CONTAINERS)[0]
-    left_stopped, exited = run.measurements.containers.left_stopped, run.measurements.containers.exited or 0
+    left_stopped, exited = run.measurements.containers.left_stopped, run.measurements.containers.exited
+    stayed = exits = 0
     # Our purge can leave a container too, and so can a worker that we killed. Only exits give evidence.
-    exits = 0 if left_stopped is None or (not_stopped and not run.undisturbed) else exited
-    sighting = share(
-        not_stopped + min(left_stopped or 0, exits), not_stopped + exits, "container", "stayed in containerd"
-    )
+    if left_stopped is not None and exited and (run.undisturbed or not not_stopped):
+        stayed, exits = min(left_stopped, exited), exited
+    sighting = share(not_stopped + stayed, not_stopped + exits, "container", "stayed in containerd")
     if not (sighting and sighting.times):
         return None
     return sighting if not_stopped else run.at_usual_pace(sighting)
@@ -99,7 +114,7 @@ def _commands(run: MeasuredRun) -> Sighting | None:
     """Seen if a service or a container lost what it was given. Only the reproducer tries enough to rule that out."""
     commands = run.measurements.defect_signs.commands
     if commands.differing:
-        return share(commands.differing, commands.compared or 0, "container", "lacked their command or environment")
+        return share(commands.differing, commands.compared, "container", "lacked their command or environment")
     return only_seen(commands.dropped, "service", "lost the command")
 
 
@@ -108,7 +123,7 @@ def _trial_or(defect: known.Defect, rule: Rule | None) -> Rule:
 
     def decide(run: MeasuredRun) -> Sighting | None:
         if run.measurements.worker_trial.defect == defect.id:
-            return tried(run)
+            return _orphans_when_provoked(run) if defect == known.ORPHANS else tried(run)
         return rule(run) if rule else None
 
     return decide

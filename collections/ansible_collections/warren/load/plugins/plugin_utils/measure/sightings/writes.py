@@ -22,8 +22,9 @@ def _lost_updates(run: MeasuredRun) -> Sighting | None:
     A manager with stale reads or early replies can look the same, or hide it.
     """
     races = run.measurements.defect_signs.races
-    count, lost = (races.updates or 0) + (races.deletes or 0), races.lost or 0
-    sighting = share(lost, max(lost, count), "race", "lost a write")
+    if (lost := races.lost) is None:
+        return None
+    sighting = share(lost, max(lost, sum(filter(None, (races.updates, races.deletes)))), "race", "lost a write")
     if sighting is None:
         return None
     doubt = "other replies were wrong" if races.wrong_replies else ""

@@ -1,8 +1,5 @@
 ---
-description: counts Raft commits while no container changes
-judge_as: load
-settings: {services: 10, replicas: 10, heartbeats: full, probe_services: 0, churn: 0, profile: false}
+description: counts Raft commits while containers in every state do not change
+settings: {workers: 1, probe_services: 0}
 steps:
-  - phase: create
-  - phase: await
-  - {phase: hold, with: {hold: 22}}
+  - phase: provoke

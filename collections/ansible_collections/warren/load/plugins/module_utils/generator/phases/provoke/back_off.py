@@ -25,6 +25,7 @@ if t.TYPE_CHECKING:
     from ....records.messages import ContainerRecord, ServiceRecord
     from .bench import Bench
 
+NODES = 2
 PROMPT_WAITS = 10  # so many in a row show the defect: even 100 ms would have doubled to 51 s
 SLACK = 3.0  # seconds by which a prompt replacement may take longer than a new service
 HELD_BACK = RECONCILER_TICK + SCHEDULER_TICK  # a replacement that takes so much longer has not just waited for a pass
@@ -36,13 +37,17 @@ class Kind(t.NamedTuple):
     mode: str
     runs: bool
     end: str
+    replicas: int = 1  # if there are several, the first keeps running
 
 
 KINDS = {
     "fails to start": Kind(REPLICATED, False, FAILED),
     "crashes": Kind(REPLICATED, True, FAILED),
     "exits with code 0": Kind(REPLICATED, True, COMPLETE),
-    "is global and crashes": Kind(GLOBAL, True, FAILED),
+    "crashes beside a replica that runs": Kind(REPLICATED, True, FAILED, NODES),
+    "is global and fails to start on one node": Kind(GLOBAL, False, FAILED, NODES),
+    "is global and crashes on one node": Kind(GLOBAL, True, FAILED, NODES),
+    "is global and exits with code 0 on one node": Kind(GLOBAL, True, COMPLETE, NODES),
 }
 
 
@@ -61,7 +66,7 @@ class _Loop:
     kind: str
     service: ServiceRecord
     outcome: DefectState = NOT_TESTED
-    exited: set[str] = dataclasses.field(default_factory=set)
+    done: set[str] = dataclasses.field(default_factory=set)  # the containers that have exited, or keep running
     exited_at: float | None = None  # None while the service has a container
     waits: list[float] = dataclasses.field(default_factory=list)
 
@@ -70,22 +75,26 @@ class _Loop:
             self.waits[-1] = round(time.monotonic() - self.exited_at, 1)
         kind = KINDS[self.kind]
         for record in records:
-            if record.service_id != self.service.id or record.id in self.exited or not is_active(record):
+            if record.service_id != self.service.id or record.id in self.done or not is_active(record):
                 continue
-            if kind.runs and record.actual_state != RUNNING:
+            if kind.replicas > 1 and not self.done:
+                bench.set_state(record, RUNNING)
+                self.done.add(record.id)
+            elif kind.runs and record.actual_state != RUNNING:
                 bench.set_state(record, RUNNING)
                 self.exited_at = None
             else:
                 bench.set_state(record, kind.end)
-                self.exited.add(record.id)
+                self.done.add(record.id)
                 self.exited_at = time.monotonic()
                 self.waits.append(0.0)
         self.outcome = outcome_of(self.waits, placement)
 
 
 async def run(bench: Bench) -> ProvokeResult:
-    await bench.add_node()
-    loops = [_Loop(name, await bench.create(1, kind.mode)) for name, kind in KINDS.items()]
+    for _node in range(NODES):
+        await bench.add_node()
+    loops = [_Loop(name, await bench.create(kind.replicas, kind.mode)) for name, kind in KINDS.items()]
     witness, created_at, is_placed = await bench.create(1), time.monotonic(), False
     placement = SCHEDULER_TICK
     async for records in bench.polls(SECONDS[1], "letting containers exit"):

@@ -15,6 +15,7 @@ from ....api.errors import NotFound, WarrenError
 from ....api.schema import message
 from ....api.timers import HEARTBEAT
 from ....records.defaults import IMAGE
+from ....records.measurements.provoked import Window
 from ....records.run_names import node_prefix, probe_name
 from ...checks.writer import Writer
 from ...checks.writes import CREATE, DELETE, UPDATE
@@ -33,6 +34,7 @@ if t.TYPE_CHECKING:
 RESOURCES = {"cpu_cores": 64, "memory_bytes": 256 << 30, "disk_bytes": 1 << 40}
 POLL_INTERVAL = 0.25
 SET_UP_TIMEOUT = 60.0  # seconds for each thing that a trial awaits before it can begin
+MARGIN = 7.0  # quiet seconds before and after a measurement, in which the sampler scrapes the manager
 PENDING, RUNNING, FAILED, COMPLETE = "pending", "running", "failed", "complete"
 
 
@@ -120,6 +122,17 @@ class Bench:
         if reply.error:
             raise reply.error
 
+    async def retire(self, service: ServiceRecord, count: int) -> list[ContainerRecord]:
+        """Leave a service one replica, and return the ``count`` records that Warren marks. Their containers run on."""
+        await self.resize(service, 1)
+        end = time.monotonic() + SET_UP_TIMEOUT
+        while time.monotonic() < end:
+            await self.pause(POLL_INTERVAL)
+            retired = [record for record in await self.records(service.id) if record.desired_state != RUNNING]
+            if len(retired) >= count:
+                return retired[:count]
+        raise TrialError(f"Warren did not mark the surplus containers of {service.name} for shutdown")
+
     async def delete(self, service: ServiceRecord) -> None:
         reply = await self._writer.send(self.write, DELETE, service.name, {}, service.id)
         if reply.error and not isinstance(reply.error, NotFound):
@@ -139,12 +152,24 @@ class Bench:
             states.clear()
 
     async def heartbeat(self, node: str, states: Mapping[str, str], runtime_id: str = "") -> None:
+        """Report as Warren's worker does: a pending container has no runtime id, and a failed one has an error."""
         statuses = [
-            {"container_id": container, "actual_state": state, "runtime_container_id": runtime_id or container}
+            {
+                "container_id": container,
+                "actual_state": state,
+                "runtime_container_id": "" if state == PENDING else runtime_id or container,
+                "error": "it exited" if state == FAILED else "",
+            }
             for container, state in states.items()
         ]
         request = message("HeartbeatRequest")(node_id=node, available_resources=RESOURCES, container_statuses=statuses)
         await self.write("Heartbeat", request)
+
+    async def beat(self) -> int:
+        """Send a heartbeat of each node, and return how many containers they reported."""
+        self._unreported.update(self._states)
+        await self.pause(0.0)
+        return sum(map(len, self._states.values()))
 
     async def pause(self, seconds: float) -> None:
         """Send the heartbeats that are due, and sleep. Raises TrialError if the phase must stop."""
@@ -156,6 +181,23 @@ class Bench:
         await self.reporter.pause(seconds)
         if reason := self.reporter.stopped():
             raise TrialError(reason)
+
+    async def idle(self, seconds: float) -> None:
+        end = time.monotonic() + seconds
+        while (left := end - time.monotonic()) > 0:
+            self.reporter.progress(0, 0, "", "watching the manager's counters")
+            await self.pause(min(1.0, left))
+
+    @contextlib.asynccontextmanager
+    async def measured(self, window: Window) -> AsyncIterator[None]:
+        """Keep quiet before and after the block, and enter the times in ``window``."""
+        window.quiet_from = time.time()
+        await self.idle(MARGIN)
+        window.measured_from = time.time()
+        yield
+        window.measured_to = time.time()
+        await self.idle(MARGIN)
+        window.quiet_to = time.time()
 
     async def polls(self, seconds: float, text: str) -> AsyncIterator[list[ContainerRecord]]:
         """Yield all records again and again, for the last time after ``seconds``. Stop those that Warren retires."""
@@ -177,7 +219,8 @@ class Bench:
     async def set_up(self, count: int, starts: Callable[[ContainerRecord], bool]) -> list[ContainerRecord]:
         """Wait for ``count`` containers, start some, and return their records once Warren lists those as running."""
         async for records in self.polls(SET_UP_TIMEOUT, "waiting for the scheduler"):
-            wanted = [record for record in records if record.desired_state == RUNNING]
+            own = (record for record in records if record.service_id in self._services)
+            wanted = [record for record in own if record.desired_state == RUNNING]
             starting = [record for record in wanted if starts(record) and record.actual_state != RUNNING]
             for record in starting:
                 self.set_state(record, RUNNING)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Remove a node that has running, pending and global containers, and see whether Warren gets over it."""
+"""Remove a node that has running, pending, stopping and global containers, and see whether Warren gets over it."""
 
 from __future__ import annotations
 
@@ -24,15 +24,16 @@ if t.TYPE_CHECKING:
 
 REPLICAS = 2
 REPLACE_TIMEOUT = NODE_DOWN_WITHIN + 5.0  # a build may treat the node like one that has fallen silent
-SECONDS = 15.0, REPLACE_TIMEOUT + MAX_REMOVAL_TIME
+SECONDS = 20.0, REPLACE_TIMEOUT + MAX_REMOVAL_TIME
 
 
 async def run(bench: Bench) -> ProvokeResult:
     node = await bench.add_node()
-    running, pending = await bench.create(REPLICAS), await bench.create(REPLICAS)
+    running, pending, shrunk = [await bench.create(REPLICAS) for _service in range(3)]
     await bench.create(1, GLOBAL)
-    on_node = await bench.set_up(2 * REPLICAS + 1, starts=lambda record: record.service_id != pending.id)
-    needed = Counter({running.id: REPLICAS, pending.id: REPLICAS})
+    on_node = await bench.set_up(3 * REPLICAS + 1, starts=lambda record: record.service_id != pending.id)
+    await bench.retire(shrunk, REPLICAS - 1)
+    needed = Counter({running.id: REPLICAS, pending.id: REPLICAS, shrunk.id: 1})
     await bench.add_node()
     bench.silence(node)
     await bench.write("RemoveNode", message("RemoveNodeRequest")(id=node))

@@ -19,7 +19,7 @@ import typing as t
 from ....api.errors import NotFound
 from ....api.schema import message
 from ....records.measurements.provoked import ProvokeResult, RacedReports
-from .bench import COMPLETE, FAILED, RUNNING, SET_UP_TIMEOUT, TrialError
+from .bench import COMPLETE, FAILED
 
 if t.TYPE_CHECKING:
     from ....records.messages import ContainerRecord
@@ -76,25 +76,14 @@ class _Race:
             await self._bench.write(method, message(f"{method}Request")(container_id=record.id, **fields))
 
 
-async def _retired_records(bench: Bench, count: int) -> list[ContainerRecord]:
-    """Return records that Warren has marked for shutdown, and whose containers still run."""
-    service = await bench.create(count + 1)
-    await bench.set_up(count + 1, starts=lambda _record: True)
-    bench.forget()
-    await bench.resize(service, 1)
-    end = time.monotonic() + SET_UP_TIMEOUT
-    while time.monotonic() < end:
-        await bench.pause(0.25)
-        retired = [record for record in await bench.records(service.id) if record.desired_state != RUNNING]
-        if len(retired) >= count:
-            return retired[:count]
-    raise TrialError(f"Warren did not mark the surplus containers of {service.name} for shutdown")
-
-
 async def run(bench: Bench) -> ProvokeResult:
     await bench.add_node()
     methods = [method for method in (HEARTBEAT, STATUS, HEALTH) if bench.cluster.dialect.supports(method)]
-    records = await _retired_records(bench, RECORDS_PER_METHOD * len(methods))
+    count = RECORDS_PER_METHOD * len(methods)
+    service = await bench.create(count + 1)
+    await bench.set_up(count + 1, starts=lambda _record: True)
+    bench.forget()
+    records = await bench.retire(service, count)
     raced = {method: records[index :: len(methods)] for index, method in enumerate(methods)}
     race = _Race(bench, {record.id for record in records})
     reports = asyncio.gather(

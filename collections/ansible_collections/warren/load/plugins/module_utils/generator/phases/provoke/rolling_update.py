@@ -19,13 +19,14 @@ from ....records.defaults import IMAGE
 from ....records.measurements.defects import DefectState
 from ....records.measurements.provoked import HeldUpdate, ProvokeResult
 from ...polling.observing import is_running
+from ...workload import GLOBAL, REPLICATED
 from .bench import FAILED, PENDING, RUNNING
 
 if t.TYPE_CHECKING:
     from ....records.messages import ContainerRecord, ServiceRecord
     from .bench import Bench
 
-REPLICAS = 3
+REPLICAS = 3  # and as many nodes
 NEW_IMAGE = f"{IMAGE}-next"
 HOLD = 70.0  # seconds. It outlasts an update that waits for a minute, and then goes on
 SECONDS = 5.0, 150.0
@@ -76,12 +77,13 @@ class _Update:
     def outcome(self) -> DefectState:
         if self.fewest < REPLICAS - 1:
             return SEEN
-        return ABSENT if self.is_finished or (self.held or 0.0) >= HOLD else NOT_TESTED
+        return ABSENT if self.is_finished or (self.held is not None and self.held >= HOLD) else NOT_TESTED
 
 
 async def run(bench: Bench) -> ProvokeResult:
-    await bench.add_node()
-    updates = [_Update(kind, await bench.create(REPLICAS)) for kind in KINDS]
+    for _node in range(REPLICAS):
+        await bench.add_node()
+    updates = [_Update(kind, await bench.create(REPLICAS, mode)) for mode in (REPLICATED, GLOBAL) for kind in KINDS]
     await bench.set_up(REPLICAS * len(updates), starts=lambda _record: True)
     for update in updates:
         request = message("UpdateServiceImageRequest")(id=update.service.id, image=NEW_IMAGE, strategy="rolling")
@@ -97,6 +99,7 @@ async def run(bench: Bench) -> ProvokeResult:
         updates=[
             HeldUpdate(
                 kind=update.kind,
+                mode=update.service.mode,
                 service=update.service.name,
                 outcome=update.outcome,
                 replicas=REPLICAS,

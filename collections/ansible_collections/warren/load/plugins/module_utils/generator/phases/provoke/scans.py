@@ -16,21 +16,14 @@ import typing as t
 from ....api.schema import message
 from ....api.timers import METRICS_TICK
 from ....records.measurements.provoked import ProvokeResult, Scans
+from .bench import MARGIN
 
 if t.TYPE_CHECKING:
     from .bench import Bench
 
 SERVICES = 100
 LARGE_RECORDS, LARGE_ENV = 100, {"BALLAST": "x" * 30_000}
-MARGIN = 7.0  # quiet seconds before and after the measurement, in which the sampler scrapes the manager
 SECONDS = METRICS_TICK + 2 * MARGIN, 90.0
-
-
-async def _idle(bench: Bench, seconds: float) -> None:
-    end = time.monotonic() + seconds
-    while (left := end - time.monotonic()) > 0:
-        bench.reporter.progress(0, 0, "", "watching what the manager allocates")
-        await bench.pause(min(1.0, left))
 
 
 async def run(bench: Bench) -> ProvokeResult:
@@ -45,31 +38,17 @@ async def run(bench: Bench) -> ProvokeResult:
         ("ListContainers", message("ListContainersRequest")(service_id=small.service_id)),
         ("ListContainers", message("ListContainersRequest")(node_id=await bench.add_node())),
     )
-    quiet_from = time.time()
-    await _idle(bench, MARGIN)
-    measured_from, end = time.time(), time.monotonic() + METRICS_TICK
+    result = Scans(services=SERVICES, stored=sum(record.ByteSize() for record in records))
     # A busy machine only ever adds time, so the fastest call is the one that tells the cost.
     fastest = [math.inf] * len(lookups)
-    for _round in range(SERVICES):
-        await bench.pause(0.0)
-        for index, (method, request) in enumerate(lookups):
-            sent = time.monotonic()
-            await bench.cluster.read(method, request)
-            fastest[index] = min(fastest[index], round(1000 * (time.monotonic() - sent), 3))
-    await _idle(bench, end - time.monotonic())
-    measured_to = time.time()
-    await _idle(bench, MARGIN)
-    by_id, by_service, by_node = fastest
-    return ProvokeResult(
-        scans=Scans(
-            by_id=by_id,
-            by_service=by_service,
-            by_node=by_node,
-            services=SERVICES,
-            stored=sum(record.ByteSize() for record in records),
-            quiet_from=quiet_from,
-            measured_from=measured_from,
-            measured_to=measured_to,
-            quiet_to=time.time(),
-        )
-    )
+    async with bench.measured(result):
+        end = time.monotonic() + METRICS_TICK
+        for _round in range(SERVICES):
+            await bench.pause(0.0)
+            for index, (method, request) in enumerate(lookups):
+                sent = time.monotonic()
+                await bench.cluster.read(method, request)
+                fastest[index] = min(fastest[index], round(1000 * (time.monotonic() - sent), 3))
+        await bench.idle(end - time.monotonic())
+    result.by_id, result.by_service, result.by_node = fastest
+    return ProvokeResult(scans=result)

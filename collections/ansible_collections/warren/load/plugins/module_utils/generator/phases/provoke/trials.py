@@ -12,7 +12,7 @@ import typing as t
 from ....api import known_defects as known
 from ....records.measurements.provoked import ProvokeResult
 from ...polling.observing import check_run_id
-from . import back_off, removed_nodes, revivals, rolling_update, scans
+from . import back_off, deletions, heartbeats, removed_nodes, revivals, rolling_update, scans
 from .bench import Bench, TrialError
 
 if t.TYPE_CHECKING:
@@ -32,6 +32,9 @@ class Trial(t.NamedTuple):
 TRIALS = {
     known.BACK_OFF.id: Trial(back_off.run, back_off.SECONDS),
     known.CONTAINER_SCANS.id: Trial(scans.run, scans.SECONDS),
+    known.HEARTBEATS.id: Trial(heartbeats.run, heartbeats.SECONDS),
+    known.ORPHANS.id: Trial(deletions.orphans, deletions.SECONDS),
+    known.RECORDS.id: Trial(deletions.records, deletions.SECONDS),
     known.REMOVED_NODES.id: Trial(removed_nodes.run, removed_nodes.SECONDS),
     known.REVIVED_RECORDS.id: Trial(revivals.run, revivals.SECONDS),
     known.ROLLING_UPDATE.id: Trial(rolling_update.run, rolling_update.SECONDS),

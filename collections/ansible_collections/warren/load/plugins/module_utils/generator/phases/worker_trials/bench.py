@@ -111,6 +111,10 @@ class Bench:
         """Return the running containers of the services that Warren also lists as running."""
         return {key for key in self.running(*services) if is_running(self.records[key])}
 
+    def failed(self, service: ServiceRecord) -> set[str]:
+        own = (record for record in self.records.values() if record.service_id == service.id)
+        return {record.id for record in own if record.actual_state == "failed"}
+
     def unwanted(self, ids: Collection[str]) -> set[str]:
         """Return those of the containers that Warren has retired, or no longer lists."""
         return set(ids) - self.wanted(*(service for service in self.services if service.id not in self._deleted))

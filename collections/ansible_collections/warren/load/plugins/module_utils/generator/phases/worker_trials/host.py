@@ -16,12 +16,13 @@ import shlex
 import shutil
 import signal
 import time
+from collections.abc import Sequence
 from pathlib import Path
 
 from ....node.containers import containers
 from ....node.netns.resources import CONTAINERD_ROOT
 from ....node.processes import identity, supervision
-from ....node.system import namespaces, process_program, process_table
+from ....node.system import commands, namespaces, process_program, process_table
 
 # The host's only private folder that can hold the layers of a container.
 EMBEDDED_FOLDER = Path(CONTAINERD_ROOT, "embedded")
@@ -69,14 +70,18 @@ def send(pid: int, number: signal.Signals) -> None:
 def is_containerd_relative() -> bool:
     """Return whether a containerd was started with a relative path for its data."""
     pids = (pid for pid, (name, _parent) in process_table.read_process_table().items() if name == "containerd")
-    options = (pair for pid in pids for pair in itertools.pairwise(process_table.command_line(pid)))
-    return any(name in ("--root", "--state") and not os.path.isabs(value) for name, value in options)
+    return any(has_relative_paths(process_table.command_line(pid)) for pid in pids)
 
 
-def _write_stand_in(path: Path, config: str) -> None:
-    program = shutil.which("containerd") or "containerd"
+def has_relative_paths(argv: Sequence[str]) -> bool:
+    return any(name in ("--root", "--state") and not os.path.isabs(value) for name, value in itertools.pairwise(argv))
+
+
+def _write_stand_in(data_folder: Path, script: str) -> None:
+    """Put a script in place of the build's containerd. Warren unpacks none if the data folder has a recent one."""
+    path = data_folder / "bin/containerd"
     path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_text(f'#!/bin/sh\nexec {shlex.quote(program)} "$@" --config {shlex.quote(config)}\n', encoding="utf-8")
+    path.write_text(f"#!/bin/sh\n{script}\n", encoding="utf-8")
     path.chmod(0o755)
 
 
@@ -123,15 +128,26 @@ class Worker:
     def start_embedded(self, data_folder: str, containerd_config: str) -> None:
         """Start the worker in EMBEDDED_FOLDER, and let it start its own containerd. Raises SupervisionError.
 
-        If the build has none, the machine's stands in: Warren unpacks nothing if the data folder has a recent one.
+        If the build has none, the machine's stands in.
         """
         EMBEDDED_FOLDER.mkdir(exist_ok=True)
         if not self.has_own_containerd:
-            _write_stand_in(EMBEDDED_FOLDER / data_folder / "bin/containerd", containerd_config)
+            program, config = map(shlex.quote, (shutil.which("containerd") or "containerd", containerd_config))
+            _write_stand_in(EMBEDDED_FOLDER / data_folder, f'exec {program} "$@" --config {config}')
         words = [word for word in self._program.argv if word != "--external-containerd"]
         words[words.index("--data-dir") + 1] = data_folder
         argv = ["unshare", "--mount", "sh", "-c", _OWN_FOLDERS, "sh", *words]
         self._start(dataclasses.replace(self._program, argv=argv, chdir=str(EMBEDDED_FOLDER)))
+
+    def containerd_arguments_of_manager(self, data_folder: str) -> list[str] | None:
+        """Return what the build's `cluster init` gives its containerd, or None. It gets no further than that."""
+        folder = EMBEDDED_FOLDER / "manager"
+        noted = folder / "arguments"
+        _write_stand_in(folder / data_folder, f"printf '%s\\n' \"$@\" > {shlex.quote(str(noted))}; kill -9 $PPID")
+        script = f"cd {shlex.quote(str(folder))} && mount -t tmpfs tmpfs /run || exit\n{_OWN_FOLDERS}"
+        command = ["env", f"HOME={folder}", self._program.argv[0], "cluster", "init", "--data-dir", data_folder]
+        commands.run(["unshare", "--mount", "--net", "sh", "-c", script, "sh", *command], KILL_TIMEOUT)
+        return noted.read_text(encoding="utf-8").splitlines() if noted.exists() else None
 
     def _start(self, program: supervision.SupervisedProgram) -> None:
         supervision.restart(program, self._record)

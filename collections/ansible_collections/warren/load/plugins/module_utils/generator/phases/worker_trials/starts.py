@@ -11,11 +11,11 @@ from ....api import rollout_rpcs
 from ....api.images import SLEEP
 from ....api.schema import message
 from ....api.timers import WORKER_POLL
-from ....api.worker_limits import MAX_REPLY_BYTES, TOO_LARGE
+from ....api.worker_limits import TOO_LARGE
 from ....node.containers.container_specs import runs_command
 from ....node.system import process_table
 from ....records.measurements.containers import TrialCase
-from ...workload import GLOBAL
+from ...workload import GLOBAL, REPLICATED
 from . import host
 from .bench import UndecidedError
 from .registry_relay import RegistryRelay
@@ -31,8 +31,8 @@ ENVIRONMENT = {"TRIAL_PLAIN": "1", "TRIAL_ODD": "a=b c,d"}
 NEW_ENVIRONMENT = ENVIRONMENT | {"TRIAL_PLAIN": "2"}
 # A process may get 128 KiB in one variable, and 2 MiB in all.
 LARGE_ENVIRONMENT = {f"TRIAL_{index}": "x" * 100_000 for index in range(10)}
-LARGE_REPLICAS = 5
-PULLED_TOGETHER, PULLED_LATER = 6, 2
+LARGE_REPLICAS = 12  # as large a list as that of 10,000 containers with a modest environment
+PULLED_TOGETHER = 6
 RELATIVE_FOLDER = "./warren-worker-data"  # the default of --data-dir
 
 
@@ -76,7 +76,7 @@ def _count_environments(bench: Bench, case: str, ids: Collection[str], expected:
 
 
 async def image_pulls(bench: Bench) -> None:
-    """Count the pulls for containers that start together, and for those that start once the image is there."""
+    """Count the pulls for containers that start together, and for other services once the image is there."""
     async with RegistryRelay(bench.options.image).serving() as relay:
         service = await bench.create(PULLED_TOGETHER, image=relay.image)
         await bench.until("a pull", lambda: relay.lookups and len(bench.wanted(service)) == PULLED_TOGETHER)
@@ -85,10 +85,9 @@ async def image_pulls(bench: Bench) -> None:
         await bench.started(PULLED_TOGETHER, service)
         together = relay.lookups
         bench.cases.append(TrialCase(name="together", count=together, of=PULLED_TOGETHER))
-        for replicas in range(PULLED_TOGETHER + 1, PULLED_TOGETHER + PULLED_LATER + 1):
-            await bench.update(service, replicas=replicas)
-            await bench.started(replicas, service)
-        bench.cases.append(TrialCase(name="later", count=relay.lookups - together, of=PULLED_LATER))
+        for mode in (REPLICATED, GLOBAL):
+            await bench.started(1, await bench.create(1, image=relay.image, mode=mode))
+        bench.cases.append(TrialCase(name="later", count=relay.lookups - together, of=2))
 
 
 async def reply_size(bench: Bench) -> None:
@@ -99,10 +98,10 @@ async def reply_size(bench: Bench) -> None:
 
     shrinking = await bench.create(2)
     await bench.started(2, shrinking)
-    await bench.create(LARGE_REPLICAS, env=LARGE_ENVIRONMENT)
+    large = await bench.create(LARGE_REPLICAS, env=LARGE_ENVIRONMENT)
+    size = LARGE_REPLICAS * sum(map(len, LARGE_ENVIRONMENT.values()))
     await bench.until(
-        "a list of containers above 4 MiB",
-        lambda: sum(record.ByteSize() for record in bench.records.values()) > MAX_REPLY_BYTES,
+        "a large list of containers", lambda: sum(bench.records[key].ByteSize() for key in bench.wanted(large)) > size
     )
     new = await bench.create(1)
     retired = await bench.scale_down(shrinking)
@@ -123,13 +122,10 @@ async def data_folder(bench: Bench) -> None:
         bench.worker.kill()
         bench.worker.start_embedded(folder, bench.options.containerd_config)
 
-    def failed() -> set[str]:
-        return {key for key, record in bench.records.items() if record.actual_state == "failed"}
-
     restart(RELATIVE_FOLDER)
     service = await bench.create(2)
-    await bench.until("containers to start or fail", lambda: len(bench.running(service)) == 2 or failed())
-    running, unstarted = bench.running(service), failed()
+    await bench.until("containers to start or fail", lambda: len(bench.running(service)) == 2 or bench.failed(service))
+    running, unstarted = bench.running(service), bench.failed(service)
     if not running:
         await bench.delete(service)
         restart(str(host.EMBEDDED_FOLDER / "absolute"))
@@ -140,3 +136,17 @@ async def data_folder(bench: Bench) -> None:
         raise UndecidedError("the build has no containerd, and this machine's accepts the relative paths that it got")
     else:
         bench.count("relative", running, ())
+        if not host.is_containerd_relative():
+            _count_manager_paths(bench)
+
+
+def _count_manager_paths(bench: Bench) -> None:
+    """The worker makes the path absolute, so its containerd may need that. `cluster init` starts the same one."""
+    bench.show("starting a manager with its own containerd")
+    arguments = bench.worker.containerd_arguments_of_manager(RELATIVE_FOLDER)
+    if arguments is None:
+        raise UndecidedError("`cluster init` did not start the containerd in its data folder")
+    is_relative = host.has_relative_paths(arguments)
+    if is_relative and bench.worker.has_own_containerd:
+        raise UndecidedError("only `worker start` makes the path absolute, and `cluster init` ran no container")
+    bench.cases.append(TrialCase(name="manager", count=int(is_relative), of=1))

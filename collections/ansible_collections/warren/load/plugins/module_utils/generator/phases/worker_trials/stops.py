@@ -10,6 +10,7 @@ import contextlib
 import signal
 import typing as t
 
+from ....api.images import START, UNSTARTABLE
 from ....api.timers import HEARTBEAT, RECONCILER_TICK, WORKER_POLL
 from ....node.containers import containerd
 from ...polling.observing import ENDED, in_background
@@ -50,13 +51,16 @@ async def orphans(bench: Bench) -> None:
 
 
 async def forgotten_containers(bench: Bench) -> None:
-    """Let containers exit. If the worker removes them, do that and retire others around a restart of the worker."""
-    exiting = await bench.create(2)
+    """Let containers exit or fail to start. If the worker removes them, end others around a restart of the worker."""
+    exiting, unstartable = await bench.create(2), await bench.create(1, image=UNSTARTABLE[START])
+    await bench.until("a start to fail", lambda: bench.failed(unstartable))
+    unstarted = bench.failed(unstartable)
+    await bench.delete(unstartable)
     completed, killed = await bench.started(2, exiting, reported=True)
     host.send(bench.processes[completed], signal.SIGTERM)
     host.send(bench.processes[killed], signal.SIGKILL)
     before, after = await bench.create(3), await bench.create(3)
-    await _count_kept(bench, {"completed": {completed}, "killed": {killed}})
+    await _count_kept(bench, {"completed": {completed}, "killed": {killed}, "unstarted": unstarted})
     if bench.has_shown:
         return
 

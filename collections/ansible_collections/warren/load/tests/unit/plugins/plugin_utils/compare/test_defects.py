@@ -23,6 +23,7 @@ ROWS = {
     "S": {"state": "seen", "count": 1, "of": 2},
     "B": {"state": "seen", "count": 90, "of": 90},
     "A": {"state": "absent", "count": 0, "of": 1},
+    "R": {"state": "absent", "count": 0, "of": 1},
     "0": {"state": "not tested", "count": 0, "of": 1},
     "D": {"state": "not tested", "doubtful": True},
     "?": {"state": "not tested"},
@@ -30,11 +31,13 @@ ROWS = {
 
 
 def side(states, names=("placement",), *, listed=False):
-    """A run for each letter of ROWS. "-" is a run of an earlier release."""
+    """A run for each letter of ROWS. "R" is the first defect's reproducer, and "A" and "-" are of earlier releases."""
     documents = [run(at, settings={}, marks=["hollow"]) for at in range(len(states))]
     for document, state in zip(documents, states, strict=True):
         if state != "-":
             document["measurements"]["defects"] = dict.fromkeys(names, DefectRow(**ROWS[state], note=""))
+        if state == "R":
+            document["environment"]["reproduces"] = names[0]
         if listed:
             document["run"] |= {"fixed": list(names), "settings": {"fixed": list(names)}}
             entries, verdict = document["judgement"]["objectives"], {"S": "fail", "A": "pass"}.get(state, "not judged")
@@ -60,7 +63,10 @@ def text(report):
     ("base", "new", "expected"),
     [
         ("AAAA", "SSSA", ("fails", "relapsed", "failure")),
-        ("SSS?", "AAAA", ("no change", "repaired", "passed")),
+        ("SSS?", "AAAA", ("no change", "not seen", "passed")),
+        ("SSS", "RRR", ("no change", "repaired", "passed")),
+        ("SSS", "000", ("no change", "not seen", "passed")),
+        ("000", "SSS", ("fails", "relapsed", "failure")),
         ("SSSS", "SSSS", ("no change", "no change", "passed")),
         ("AAAA", "AAAA", ("no change", "no change", "passed")),
         ("AAAA", "SS??", ("fails", "relapsed", "failure")),
@@ -68,7 +74,7 @@ def text(report):
         ("AAAAAS", "SSSSSS", ("fails", "relapsed", "failure")),
         ("AAAA", "SAAA", ("no change", "undecided", "skipped")),
         ("AAAA", "AAA?", ("no change", "no change", "passed")),
-        ("SSSS", "AAA?", ("no change", "repaired", "passed")),
+        ("SSSS", "AAA?", ("no change", "not seen", "passed")),
         ("SSSS", "A???", ("no change", "undecided", "skipped")),
         ("AAAA", "????", ("invalid", "not ruled out", "failure")),
         ("A???", "????", ("no change", "undecided", "skipped")),
@@ -95,7 +101,7 @@ def test_a_run_that_broke_off_hides_no_relapse():
     [
         ("SSS", ("fails", "not fixed", "failure")),
         ("AAS", ("fails", "not fixed", "failure")),
-        ("AAA", ("no change", "repaired", "passed")),
+        ("AAA", ("no change", "not seen", "passed")),
         ("AAD", ("invalid", "not ruled out", "failure")),
         ("???", ("no change", "undecided", "skipped")),
     ],
@@ -109,7 +115,8 @@ def test_the_list_judges_only_the_new_side(new, expected, base_lists_it):
     [
         (["start-panic"], "000000", "SSSS00", "no change"),
         (["start-panic"], "0" * 12, "S" * 12, "more frequent"),
-        (["start-panic"], "S" * 12, "0" * 12, "repaired"),
+        (["start-panic"], "S" * 12, "0" * 12, "not seen"),
+        (["start-panic"], "S" * 12, "R" * 12, "repaired"),
         (["race"], "000000", "00000B", "no change"),
         (["race"], "000000", "SSSSS0", "more frequent"),
         (["race", "other"], "000000", "SSSSS0", "no change"),
@@ -125,11 +132,12 @@ def test_rare_defects_share_one_percent(monkeypatch, names, base, new, verdict):
 
 
 def test_the_verdict_names_relapses_and_repairs():
-    old, repaired = (side(states, ("placement", "heartbeats")) for states in ("SSS", "AAA"))
+    old, repaired = (side(states, ("placement", "heartbeats")) for states in ("SSS", "RRR"))
     assert two_sets.report(repaired, old, Threshold()).sentence.startswith("The defect placement is back.")
     report = two_sets.report(old, repaired, Threshold())
-    assert "placement and heartbeats are repaired" in report.sentence
-    assert "warren_load_fixed=placement,heartbeats " in text(report)
+    assert "The defect placement is repaired. The defect heartbeats is no longer seen." in report.sentence
+    assert "warren_load_fixed=placement " in text(report)
+    assert "run qualify.yml with part=heartbeats " in text(report)
 
 
 @pytest.mark.parametrize("name", ["placement", "records"])

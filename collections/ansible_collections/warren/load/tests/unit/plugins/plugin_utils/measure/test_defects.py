@@ -18,11 +18,13 @@ from ansible_collections.warren.load.plugins.plugin_utils.report import junit, k
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.assembly import assemble
 from ansible_collections.warren.load.tests.support.process_measures import while_steady
 
+UNSEEN = "not tested, but it had its chance"
 FAULT = {"faults": {"count": 1}}
 
 
 def state(defect, measurements, marks=(), **environment):
-    return observe(load(Measurements, measurements), {"workers_ready": 2, **environment}, marks)[defect]["state"]
+    row = observe(load(Measurements, measurements), {"workers_ready": 2, **environment}, marks)[defect]
+    return UNSEEN if row.state == NOT_TESTED and row.of and not DEFECTS[defect].rare else row.state
 
 
 def placed(nodes, spread, containers=150):
@@ -85,7 +87,7 @@ def test_without_measurements_nothing_is_tested():
         ("placement", placed(1, 0), SEEN, SEEN),
         ("placement", {"await": {"placement": {"a": 150}}}, SEEN, SEEN),
         ("placement", {"await": {"placement": {"a": 75, "b": 75}}}, NOT_TESTED, NOT_TESTED),
-        ("placement", placed(2, 50), ABSENT, ABSENT),
+        ("placement", placed(2, 50), UNSEEN, UNSEEN),
         ("placement", placed(2, 1), NOT_TESTED, NOT_TESTED),
         ("placement", placed(1, 0, containers=3), NOT_TESTED, NOT_TESTED),
         ("placement", {"await": {"placement": {"a": 149, "b": 1}}} | placed(2, 2), SEEN, SEEN),
@@ -113,23 +115,23 @@ def test_without_measurements_nothing_is_tested():
         ),
         ("rolling-update", updated(5, 5, before=9), SEEN, SEEN),
         ("rolling-update", updated(4, 4, before=9), NOT_TESTED, NOT_TESTED),
-        ("back-off", failing(50, 300, 0) | beats(1), ABSENT, ABSENT),
+        ("back-off", failing(50, 300, 0) | beats(1), UNSEEN, UNSEEN),
         ("manager-outage", manager_fault("cut", 45, 2, 2, recovered=False), SEEN, SEEN),
         ("manager-outage", manager_fault("cut", 45, 0, 2, recovered=False), NOT_TESTED, NOT_TESTED),
-        ("records", deleted(removed=150), ABSENT, ABSENT),
+        ("records", deleted(removed=150), UNSEEN, UNSEEN),
         ("records", deleted(removed=149, undecided=1), NOT_TESTED, NOT_TESTED),
         ("records", deleted(removed=60, marked=90), SEEN, SEEN),
         ("records", deleted(removed=60, marked=90) | FAULT, NOT_TESTED, NOT_TESTED),
         ("records", deleted(marked=90) | {"hollow": {"limits": {"forgotten_stops": 90}}}, NOT_TESTED, NOT_TESTED),
         ("orphans", deleted(untouched=150), SEEN, SEEN),
-        ("orphans", deleted(removed=150), ABSENT, NOT_TESTED),
+        ("orphans", deleted(removed=150), UNSEEN, NOT_TESTED),
         ("orphans", deleted(150, removed=150), SEEN, SEEN),
         ("orphans", deleted(None, removed=150), NOT_TESTED, NOT_TESTED),
         ("orphans", deleted(9, removed=9) | {"containers": {"left_running": 9, "probes": 20}}, NOT_TESTED, NOT_TESTED),
         (
             "orphans",
             deleted(removed=9) | {"containers": {"left_running": 2, "probes": 20, "never_ended": 0}},
-            ABSENT,
+            UNSEEN,
             NOT_TESTED,
         ),
         ("records", settled(1, 150), NOT_TESTED, NOT_TESTED),
@@ -142,7 +144,7 @@ def test_without_measurements_nothing_is_tested():
         ("removed-nodes", {"cleanup": {"stuck": 1}}, SEEN, SEEN),
         ("back-off", failing(190, 300, 70), SEEN, SEEN),
         ("back-off", failing(30, 60, 70), NOT_TESTED, NOT_TESTED),
-        ("back-off", failing(50, 300, 20), ABSENT, ABSENT),
+        ("back-off", failing(50, 300, 20), UNSEEN, UNSEEN),
         ("back-off", failing(50, 300, 90), NOT_TESTED, NOT_TESTED),
         ("stop-reports", updated(0, 0, not_stopped=9) | {"retired": {"observed": 15}}, SEEN, NOT_TESTED),
         ("stop-reports", updated(0, 0) | {"retired": {"observed": 15}}, NOT_TESTED, NOT_TESTED),
@@ -151,7 +153,8 @@ def test_without_measurements_nothing_is_tested():
         ("forgotten-containers", {"containers": {"exited": 0, "left_stopped": 1}}, NOT_TESTED, NOT_TESTED),
         ("early-stops", {"retired": {"exempt": {"early-stops": {"observed": 9, "not_stopped": 1}}}}, SEEN, SEEN),
         ("rolling-update", updated(5, 5), SEEN, SEEN),
-        ("rolling-update", updated(0, 0), ABSENT, ABSENT),
+        ("rolling-update", updated(0, 0, most_unavailable={"value": 1}), UNSEEN, UNSEEN),
+        ("rolling-update", updated(0, 0), NOT_TESTED, NOT_TESTED),
         ("rolling-update", updated(0, 0, most_unavailable={"value": 2}), NOT_TESTED, NOT_TESTED),
         ("rolling-update", updated(0, 2), NOT_TESTED, NOT_TESTED),
         ("rolling-update", updated(5, 5, before=5), NOT_TESTED, NOT_TESTED),
@@ -164,11 +167,11 @@ def test_without_measurements_nothing_is_tested():
         ("manager-join", {"manager_starts": {"failed_joins": 2}}, SEEN, SEEN),
         ("manager-outage", manager_fault("cut", 45, 2, 2), SEEN, SEEN),
         ("manager-outage", manager_fault("cut", 45, 2, 2, detected=90), NOT_TESTED, NOT_TESTED),
-        ("manager-outage", manager_fault("cut", 45, 0, 2), ABSENT, ABSENT),
+        ("manager-outage", manager_fault("cut", 45, 0, 2), UNSEEN, UNSEEN),
         ("manager-outage", manager_fault("cut", 20, 0, 2), NOT_TESTED, NOT_TESTED),
         ("manager-outage", manager_fault("pause", 45, 0, 2), NOT_TESTED, NOT_TESTED),
         ("failover", manager_fault("kill", None, 2, 0, leader="m2"), SEEN, NOT_TESTED),
-        ("failover", manager_fault("kill", None, 0, 2, leader="m2"), ABSENT, NOT_TESTED),
+        ("failover", manager_fault("kill", None, 0, 2, leader="m2"), UNSEEN, NOT_TESTED),
         ("failover", manager_fault("pause", 20, 0, 2, leader="m2"), NOT_TESTED, NOT_TESTED),
     ],
 )
@@ -190,10 +193,10 @@ def test_the_state_of_a_defect(defect, measurements, with_real, with_hollow):
         ([14, 1], 2, NOT_TESTED),
         ([3, 3], 2, NOT_TESTED),
         pytest.param([20] * 9, 10, NOT_TESTED, id="one worker is never chosen"),
-        ([15] * 10, 10, ABSENT),
-        ([1] * 15, 100, ABSENT),
-        ([5500, 4500], 2, ABSENT),
-        pytest.param([70, 70] + [1] * 10, 2, ABSENT, id="workers that joined later"),
+        ([15] * 10, 10, UNSEEN),
+        ([1] * 15, 100, UNSEEN),
+        ([5500, 4500], 2, UNSEEN),
+        pytest.param([70, 70] + [1] * 10, 2, UNSEEN, id="workers that joined later"),
     ],
 )
 def test_placement_is_compared_with_random_placement(counts, workers, expected):
@@ -201,7 +204,7 @@ def test_placement_is_compared_with_random_placement(counts, workers, expected):
 
 
 def test_a_scheduler_may_avoid_unequal_workers():
-    assert state("placement", spread([75, 75], unequal=8), workers_ready=10) == ABSENT
+    assert state("placement", spread([75, 75], unequal=8), workers_ready=10) == UNSEEN
 
 
 @pytest.mark.parametrize(("containers", "workers"), [(30, 10), (150, 2), (150, 10), (150, 100)])
@@ -210,7 +213,7 @@ def test_random_placement_is_a_repair(containers, workers):
     draws = (list(Counter(chance.choices(range(workers), k=containers)).values()) for _run in range(200))
     states = Counter(state("placement", spread(counts), workers_ready=workers) for counts in draws)
     assert states[SEEN] == 0
-    assert states[ABSENT] >= 198
+    assert states[UNSEEN] >= 198
 
 
 @pytest.mark.parametrize("workers", [2, 3, 10])
@@ -222,18 +225,28 @@ def test_moving_a_replica_to_a_fuller_worker_never_improves_the_state(workers):
         counts[target] += 1
         counts = [count for count in counts if count]
         states.append(state("placement", spread(counts), workers_ready=workers))
-    assert (states[0], states[-1]) == (ABSENT, SEEN)
-    assert states == sorted(states, key=[ABSENT, NOT_TESTED, SEEN].index)
+    assert (states[0], states[-1]) == (UNSEEN, SEEN)
+    assert states == sorted(states, key=[UNSEEN, NOT_TESTED, SEEN].index)
+
+
+def test_only_its_reproducer_rules_a_defect_out():
+    assert [state("placement", placed(2, 50), reproduces=name) for name in ("placement", "records", "")] == [
+        ABSENT,
+        UNSEEN,
+        UNSEEN,
+    ]
 
 
 def test_one_worker_cannot_show_the_placement():
     assert state("placement", placed(1, 0), workers_ready=1) == NOT_TESTED
 
 
-@pytest.mark.parametrize(("tls", "expected"), [(True, ABSENT), (False, NOT_TESTED)])
-def test_only_managers_with_tls_show_that_they_can_join(tls, expected):
+@pytest.mark.parametrize(
+    ("tls", "count", "expected"), [(True, 3, ABSENT), (True, 2, NOT_TESTED), (False, 3, NOT_TESTED)]
+)
+def test_only_three_managers_with_tls_show_that_they_can_join(tls, count, expected):
     manager = {"name": "a", "address": "a:8080", "tls": tls, "reachable": True, "voters": {"a": "", "b": ""}}
-    assert state("manager-join", {}, managers=[manager, manager]) == expected
+    assert state("manager-join", {}, managers=[manager] * count) == expected
 
 
 def heartbeats(per_period, *, nodes=2, writes=0, between=(), leader=1, marks=("hollow",), **hollow):
@@ -253,13 +266,13 @@ def heartbeats(per_period, *, nodes=2, writes=0, between=(), leader=1, marks=("h
     ("per_period", "conditions", "expected"),
     [
         (152, {}, SEEN),
-        (2, {}, ABSENT),
+        (2, {}, UNSEEN),
         (250, {"nodes": 100}, SEEN),
-        (100, {"nodes": 100}, ABSENT),
-        (152, {"writes": 1800}, ABSENT),
+        (100, {"nodes": 100}, UNSEEN),
+        (152, {"writes": 1800}, UNSEEN),
         (2, {"mode": "changes"}, NOT_TESTED),
         (2, {"heartbeats": {"failed": 1}}, NOT_TESTED),
-        (2, {"heartbeats": {"failed": 1, "sent": 1000}}, ABSENT),
+        (2, {"heartbeats": {"failed": 1, "sent": 1000}}, UNSEEN),
         (2, {"leader": 0}, NOT_TESTED),
         (2, {"between": [("scale", {})]}, NOT_TESTED),
         (2, {"marks": ["hollow", "simulator"]}, NOT_TESTED),
@@ -286,7 +299,7 @@ def results(small, measurements, *fixed):
     [
         (placed(1, 0), [], "pass", []),
         (placed(1, 0), ["placement", "failover"], "fail", ["failure", "skipped"]),
-        (placed(2, 50), ["placement", "failover"], "pass", ["passed", "skipped"]),
+        (placed(2, 50), ["placement", "failover"], "pass", ["skipped", "skipped"]),
     ],
 )
 def test_each_listed_defect_is_a_junit_case_and_fails_the_run_if_seen(small, measurements, fixed, verdict, cases):
@@ -321,5 +334,6 @@ def test_a_rare_defect_that_had_its_chance_is_a_trial_for_comparisons():
 
 
 def test_the_setting_that_keeps_a_defect_out_keeps_what_is_listed(small):
+    small["environment"]["reproduces"] = "placement"
     _title, *facts = known_defects.section(results(small, placed(2, 50), "failover"))
     assert "-e warren_load_fixed=failover,placement" in [fact.text for fact in facts]

@@ -30,19 +30,25 @@ def reconnected(attempts, longest_wait, *, ended=False):
     return {"reconnects": step, "resources": {"workers": [{"name": "w1", "kind": "worker", "ended": ended}]}}
 
 
-def fault(kind, held, *, down=0, ready_end=2, leader=None, crash=None):
-    proof = {"started": kind == "restart", "crash": crash}
+def fault(kind, held, *, down=0, ready_end=2, leader=None, crash=None, snapshot=True):
+    proof = {"started": kind == "restart", "crash": crash, "snapshot": snapshot}
     row = {"kind": kind, "target": "m1", "start": 100.0, "end": held and 100 + held, "evidence": proof}
     return {
         "faults": {"count": 1, "faults": [row]},
         "failover": {"was": "m1", "leader": leader, "imposed": not leader, "recovered": True},
-        "loss": {"workers": 2, "down": down, "ready_end": ready_end, "detection": {"value": 30.0, "low": 30.0}},
+        "loss": {"workers": 2, "down": down, "ready_end": ready_end, "detection": {"low": 30.0}, "bystanders": 0},
         "recovery": {
+            "expected": 6,
             "ended": 200.0,
             "back": dict.fromkeys(("w1", "w2"), 190.0 if ready_end else None),
             "restarts": [{"manager": "m1", "result": "served"}],
         },
     }
+
+
+def worker_lost(detected):
+    loss = {"workers": 2, "down": int(detected is not None), "detection": {"low": detected}}
+    return {"faults": {"count": 1, "faults": [{"kind": "kill", "target": "w1", "start": 300.0}]}, "loss": loss, "recovery": {}}
 
 
 def in_turn(*episodes, **more):
@@ -63,8 +69,8 @@ SCALED = {"unconverged": 0}
     ("defect", "measurements", "expected"),
     [
         ("start-panic", starts(1, 0), SEEN),
-        ("start-panic", starts(0, 8), ABSENT),
-        ("start-panic", starts(0, 7), NOT_TESTED),
+        ("start-panic", starts(0, 2), ABSENT),
+        ("start-panic", starts(0, 1), NOT_TESTED),
         ("register-crash", registered(ended=True, unanswered="RegisterNode"), SEEN),
         ("register-crash", registered(ended=False), ABSENT),
         ("register-crash", registered(ended=False, unanswered="RegisterNode"), NOT_TESTED),
@@ -78,8 +84,12 @@ SCALED = {"unconverged": 0}
         ("manager-restart", in_turn(RESTART, RESTART), ABSENT),
         ("manager-restart", in_turn(RESTART), NOT_TESTED),
         ("manager-restart", in_turn(RESTART, fault("restart", 1, crash=CRASH)), SEEN),
-        ("manager-outage", in_turn(CUT, PAUSE), ABSENT),
-        ("manager-outage", in_turn(CUT), NOT_TESTED),
+        ("manager-outage", in_turn(CUT, PAUSE, worker_lost(39.0)), ABSENT),
+        ("manager-outage", in_turn(CUT, PAUSE, worker_lost(55.0)), NOT_TESTED),
+        ("manager-outage", in_turn(CUT, PAUSE, worker_lost(None)), NOT_TESTED),
+        ("manager-outage", in_turn(CUT, fault("pause", 75, down=None), worker_lost(39.0)), NOT_TESTED),
+        ("manager-outage", in_turn(CUT, worker_lost(39.0)), NOT_TESTED),
+        ("manager-restart", in_turn(*[fault("restart", 1, snapshot=False)] * 2), NOT_TESTED),
         ("manager-outage", in_turn(CUT, fault("pause", 75, down=2)), SEEN),
         ("failover", in_turn(STALL, KILL, scale=SCALED), ABSENT),
         ("failover", in_turn(STALL, KILL, scale={"unconverged": 2}), NOT_TESTED),
@@ -95,7 +105,8 @@ def test_the_answer_of_a_reproducer(defect, measurements, expected):
 
 @pytest.mark.parametrize(("in_cut", "in_pause", "down"), [(0, 0, 0), (2, 1, 2), (0, 1, 1)])
 def test_two_outages_count_each_worker_once(in_cut, in_pause, down):
-    measurements = load(Measurements, in_turn(fault("cut", 45, down=in_cut), fault("pause", 75, down=in_pause)))
+    outages = fault("cut", 45, down=in_cut), fault("pause", 75, down=in_pause)
+    measurements = load(Measurements, in_turn(*outages, worker_lost(30.0)))
     row = observe(measurements, {"reproduces": "manager-outage"}, ())["manager-outage"]
     assert row.note == f"{down} of 2 workers went down"
 

@@ -42,15 +42,28 @@ class Manager:
     tick = 5.0
     reviving = ()
     scanning = ()
+    hasty = ()
+    backs_off_beside_others = True
     deletes_records = True
     replaces_on_removed_node = ("pending", "running")
     purges_on_removed_node = True
+    spreads = True
 
     def __init__(self, **changes):
         vars(self).update(changes)
         self.nodes = {"worker-1": message("Node")(id="worker-1", role="worker", status="ready")}
         self.services, self.records, self.exits, self.retired_at = {}, {}, {}, {}
         self._ids, self._raft = itertools.count(), asyncio.Lock()
+        self.commits = []
+
+    @staticmethod
+    def commits_unchanged(_service, _record):
+        return False
+
+    @staticmethod
+    def forgets(_service, _record):
+        """Return whether the delete of a service leaves this container as it is."""
+        return False
 
     @staticmethod
     def back_off(_service, states, exits):
@@ -73,14 +86,19 @@ class Manager:
     def _schedule(self, service):
         own = [record for record in self.records.values() if record.service_id == service.id and is_active(record)]
         waited = time.monotonic() - self.retired_at.get(service.id, -1e9)
-        if (old := [record for record in own if record.image != service.image]) and self.may_go_on(own, waited):
+        nodes = [node.id for node in self.nodes.values() if node.role == "worker"]
+        replicas = len(nodes) if service.mode == "global" else service.replicas
+        may_go_on = service.mode in self.hasty or self.may_go_on(own, waited)
+        if (old := [record for record in own if record.image != service.image]) and may_go_on:
             old[0].desired_state, self.retired_at[service.id] = "shutdown", time.monotonic()
-        for record in own[service.replicas :]:
+        for record in own[replicas:]:
             record.desired_state = "shutdown"
-        if time.monotonic() < self.exits.get(service.id, (0, 0.0))[1]:
+        if time.monotonic() < self.exits.get(service.id, (0, 0.0))[1] and (self.backs_off_beside_others or not own):
             return
-        node = next(node.id for node in self.nodes.values() if node.role == "worker")
-        for _index in range(service.replicas - sum(map(is_active, own))):
+        taken = [record.node_id for record in own if is_active(record)]
+        for _index in range(replicas - len(taken)):
+            node = min(nodes, key=taken.count) if self.spreads or service.mode == "global" else nodes[0]
+            taken.append(node)
             record = message("Container")(
                 id=f"c{next(self._ids)}", service_id=service.id, node_id=node, env=service.env
             )
@@ -103,16 +121,20 @@ class Manager:
     async def _commit(self):
         async with self._raft:
             await asyncio.sleep(COMMIT)
+            self.commits.append(time.time())
 
     async def _report(self, method, record_id, state):
         """As after a repair of `heartbeats`, a heartbeat that changes no state commits nothing."""
         record = self.records.get(record_id)
-        if record is None or (method == "Heartbeat" and state == record.actual_state):
+        if record is None:
+            return
+        service = self.services.get(record.service_id)
+        if method == "Heartbeat" and state == record.actual_state and not self.commits_unchanged(service, record):
             return
         await self._commit()
-        if state in ("failed", "complete") and is_active(record):
+        if state in ("failed", "complete") and is_active(record) and service:
             exits = self.exits.get(record.service_id, (0, 0.0))[0] + 1
-            wait = self.back_off(self.services[record.service_id], (record.actual_state, state), exits)
+            wait = self.back_off(service, (record.actual_state, state), exits)
             self.exits[record.service_id] = exits, time.monotonic() + wait
         record.actual_state = state or record.actual_state
         if method in self.reviving:
@@ -142,7 +164,10 @@ class Manager:
         elif method == "UpdateServiceImage":
             self.services[request.id].image = request.image
         else:
-            del self.services[request.id]
+            service = self.services.pop(request.id)
+            for record in self.records.values():
+                if record.service_id == service.id and not self.forgets(service, record):
+                    record.desired_state = "shutdown"
         return Answer(reply, "manager-1", 1, 0)
 
     async def read(self, method, request=None):
@@ -152,6 +177,11 @@ class Manager:
         await asyncio.sleep(0.05 if set(keys) & set(self.scanning) else 0.01)
         found = [item for item in self.records.values() if all(getattr(item, k) == getattr(request, k) for k in keys)]
         return message("ListContainersResponse")(containers=found)
+
+
+def fold(measurements, recorded):
+    resources = load(Resources, {"managers": [{"counters": recorded}]})
+    measurements.update(PHASES[trials.PHASE].fold(FoldInput([], {}, Observations(resources), measurements)))
 
 
 @pytest.fixture
@@ -165,7 +195,12 @@ def provoke(tmp_path):
             assert not loops.done()
             loops.cancel()
             assert (manager.services, manager.nodes["worker-1"].role) == ({}, "worker")
-            return load(Measurements, {"provoke": result})
+            measurements = load(Measurements, {"provoke": result})
+            if began := result.heartbeats.quiet_from:
+                scrapes = {began + at: sum(made <= began + at for made in manager.commits) for at in range(1, 60, 5)}
+                series = counters.encode(scrapes, [])
+                fold(measurements, {"allocated": series, "commits": series})
+            return measurements
 
         return loop.run(main)
 
@@ -181,13 +216,13 @@ def answer(defect, measurements):
     [
         pytest.param(Manager.back_off, 5, ABSENT, 0, id="sound"),
         pytest.param(lambda _service, _states, exits: 0.1 * 2**exits, 5, ABSENT, 0, id="from 100 ms"),
-        pytest.param(lambda *_exit: 0, 5, SEEN, 4, id="none"),
+        pytest.param(lambda *_exit: 0, 5, SEEN, 7, id="none"),
         pytest.param(lambda *_exit: 0, 30, NOT_TESTED, None, id="a slow scheduler"),
         pytest.param(lambda *_exit: 11, 5, NOT_TESTED, None, id="as long as a pass"),
-        pytest.param(lambda _service, _states, exits: 25 * (exits == 1), 5, SEEN, 4, id="only once"),
-        pytest.param(lambda _service, states, _exits: 60 * (states[1] == "failed"), 5, SEEN, 1, id="not after code 0"),
-        pytest.param(lambda _service, states, _exits: 60 * (states[0] == "pending"), 5, SEEN, 3, id="only at start"),
-        pytest.param(lambda service, _states, _exits: 60 * (service.mode != "global"), 5, SEEN, 1, id="not global"),
+        pytest.param(lambda _service, _states, exits: 25 * (exits == 1), 5, SEEN, 7, id="only once"),
+        pytest.param(lambda _service, states, _exits: 60 * (states[1] == "failed"), 5, SEEN, 2, id="not after code 0"),
+        pytest.param(lambda _service, states, _exits: 60 * (states[0] == "pending"), 5, SEEN, 5, id="only at start"),
+        pytest.param(lambda service, _states, _exits: 60 * (service.mode != "global"), 5, SEEN, 3, id="not global"),
     ],
 )
 def test_back_off(provoke, back_off, tick, expected, count):
@@ -221,10 +256,10 @@ def test_rolling_update(provoke, may_go_on, expected):
 @pytest.mark.parametrize(
     ("changes", "expected", "note"),
     [
-        ({}, ABSENT, "4 replicas were replaced and all records gone"),
-        ({"replaces_on_removed_node": ()}, SEEN, "4 of 4 replicas had no replacement"),
-        ({"replaces_on_removed_node": ("running",)}, SEEN, "2 of 4 replicas had no replacement"),
-        ({"purges_on_removed_node": False}, SEEN, "5 of 5 records stayed"),
+        ({}, ABSENT, "5 replicas were replaced and all records gone"),
+        ({"replaces_on_removed_node": ()}, SEEN, "5 of 5 replicas had no replacement"),
+        ({"replaces_on_removed_node": ("running",)}, SEEN, "2 of 5 replicas had no replacement"),
+        ({"purges_on_removed_node": False}, SEEN, "7 of 7 records stayed"),
     ],
 )
 def test_removed_nodes(provoke, changes, expected, note):
@@ -264,6 +299,68 @@ def test_container_scans(provoke, scanning, copies_per_second, interval, expecte
     measurements = provoke("container-scans", scanning=scanning)
     scans = measurements.provoke.scans
     readings = {scans.quiet_from + 1 + at: at * copies_per_second * scans.stored for at in range(0, 60, interval)}
-    resources = load(Resources, {"managers": [{"counters": {"allocated": counters.encode(readings, [])}}]})
-    measurements.update(PHASES[trials.PHASE].fold(FoldInput([], {}, Observations(resources), measurements)))
+    fold(measurements, {"allocated": counters.encode(readings, [])})
     assert answer("container-scans", measurements).state == expected
+
+
+def test_a_replica_that_runs_must_not_end_the_back_off(provoke):
+    row = answer("back-off", provoke("back-off", backs_off_beside_others=False))
+    assert (row.state, row.count) == (SEEN, 4)
+
+
+def test_global_services_must_be_updated_in_turn_too(provoke):
+    row = answer("rolling-update", provoke("rolling-update", hasty=("global",)))
+    assert (row.state, row.example[:18]) == (SEEN, "the global service")
+
+
+def only(mode=None, state=None, desired="running", node=""):
+    return lambda service, record: (
+        mode in (None, service and service.mode)
+        and state in (None, record.actual_state)
+        and record.desired_state == desired
+        and record.node_id.endswith(node)
+    )
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("commits_unchanged", "expected"),
+    [
+        pytest.param(Manager.commits_unchanged, ABSENT, id="sound"),
+        pytest.param(lambda *_container: True, SEEN, id="all"),
+        pytest.param(only("global", "pending"), SEEN, id="pending"),
+        pytest.param(only("replicated", "complete"), SEEN, id="complete"),
+        pytest.param(only(state="running", desired="shutdown"), SEEN, id="stopping"),
+        pytest.param(lambda _service, record: record.actual_state == "failed", SEEN, id="failed"),
+        pytest.param(only(node="2"), SEEN, id="one node"),
+    ],
+)
+def test_heartbeats(provoke, commits_unchanged, expected):
+    assert answer("heartbeats", provoke("heartbeats", commits_unchanged=commits_unchanged)).state == expected
+
+
+@pytest.mark.parametrize("missing", [{"commits": None}, {"fewest": 600}])
+def test_heartbeats_that_could_not_have_shown_one_group_prove_nothing(missing):
+    beats = {"heartbeats": 200, "reports": 7000, "fewest": 800, "allowed": 600, "commits": 200}
+    assert answer("heartbeats", load(Measurements, {"provoke": {"heartbeats": beats}})).state == ABSENT
+    assert answer("heartbeats", load(Measurements, {"provoke": {"heartbeats": beats | missing}})).state == NOT_TESTED
+
+
+@pytest.mark.parametrize(
+    ("changes", "orphans", "records"),
+    [
+        pytest.param({}, ABSENT, ABSENT, id="sound"),
+        pytest.param({"forgets": only("replicated", node="2")}, SEEN, SEEN, id="replicas on one node"),
+        pytest.param({"forgets": only("global", node="1")}, SEEN, SEEN, id="global on one node"),
+        pytest.param({"forgets": only(state="pending")}, SEEN, SEEN, id="pending"),
+        pytest.param({"forgets": only(state="complete")}, ABSENT, SEEN, id="complete"),
+        pytest.param({"deletes_records": False}, ABSENT, SEEN, id="only stops"),
+        pytest.param({"spreads": False}, NOT_TESTED, NOT_TESTED, id="all replicas on one node"),
+    ],
+)
+def test_deleted_services(provoke, changes, orphans, records):
+    assert answer("records", provoke("records", **changes)).state == records
+    measurements = provoke("orphans", **changes)
+    stopped = {"defect": "orphans", "tried": 5, "cases": [{"name": "global", "count": 0, "of": 5}]}
+    measurements.update(load(Measurements, {"worker_trial": stopped}))
+    assert observe(measurements, {"reproduces": "orphans"}, ())["orphans"].state == orphans

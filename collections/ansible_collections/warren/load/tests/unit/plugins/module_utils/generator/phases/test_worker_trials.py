@@ -25,13 +25,16 @@ from ansible_collections.warren.load.plugins.module_utils.generator.phases.worke
     stops,
     trial,
 )
+from ansible_collections.warren.load.plugins.module_utils.records.measurements.provoked import ProvokeResult
 from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
+from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
 from ansible_collections.warren.load.plugins.plugin_utils.measure.defects import observe
 
 from .conftest import RUN_ID
 
 pytestmark = pytest.mark.usefixtures("virtual_clock")
 STEP = 0.1  # seconds
+ORDERED_TO_STOP = {"mode": "global", "state": "running", "nodes": 2, "containers": 2, "left": []}
 
 
 class Warren:
@@ -44,6 +47,7 @@ class Warren:
         self.is_up, self.is_relative, self.kills, self.has_rejected = True, False, 0, False
         self.relay = types.SimpleNamespace(image="relayed", lookups=0, is_open=asyncio.Event())
         self.has_image = self.is_pulling = False
+        self.pulled_for = set()
         self.has_own_containerd = "own containerd" in flaws
 
     def advance(self):
@@ -106,7 +110,8 @@ class Warren:
     # The worker
 
     def _poll(self):
-        if "small replies" in self.flaws and sum(record.ByteSize() for record in self.records.values()) > 4 << 20:
+        limit = next((int(flaw.split()[0]) << 20 for flaw in self.flaws if flaw.endswith("MiB")), 1 << 30)
+        if sum(record.ByteSize() for record in self.records.values()) > limit:
             self.has_rejected = True
             return
         for key, record in self.records.items() if "dead" not in self.flaws else ():
@@ -142,6 +147,9 @@ class Warren:
             skips = (self.has_image and "forgets pulls" not in self.flaws) or (
                 self.is_pulling and "pulls in parallel" not in self.flaws
             )
+            if "pulls for each service" in self.flaws:
+                skips = task.record.service_id in self.pulled_for
+                self.pulled_for.add(task.record.service_id)
             self.relay.lookups += is_relayed and not skips
             task.stage, self.is_pulling = "pull", self.is_pulling or is_relayed
         elif task.stage == "pull" and (self.relay.is_open.is_set() or not is_relayed):
@@ -152,6 +160,10 @@ class Warren:
                 pid=next(self.pids), frozen=False, runs=False, end="", argv=["entrypoint", *command], env=env
             )
             task.stage = "launch"
+        elif task.stage == "launch" and "unstartable" in task.record.image:
+            task.state = "failed"
+            if "keeps unstarted" not in self.flaws:
+                del self.local[key]
         elif task.stage == "launch" and not self.local[key].frozen:
             self.local[key].runs, task.state, task.stage = True, "running", "run"
 
@@ -177,6 +189,9 @@ class Warren:
         self.is_relative = "no embedded containerd works" in self.flaws or (
             folder.startswith(".") and "relative folder" in self.flaws
         )
+
+    def containerd_arguments_of_manager(self, folder):
+        return ["--root", folder if "relative in managers" in self.flaws else "/data"]
 
     # The host
 
@@ -226,7 +241,8 @@ def answer(monkeypatch, tmp_path):
         assert warren.deleted == warren.services.keys()
         assert warren.is_up
         assert not any(container.frozen for container in warren.local.values())
-        return observe(Measurements(worker_trial=result), {"reproduces": defect}, ())[defect]
+        ordered = load(ProvokeResult, {"deleted": [ORDERED_TO_STOP]})
+        return observe(Measurements(worker_trial=result, provoke=ordered), {"reproduces": defect}, ())[defect]
 
     return run
 
@@ -263,9 +279,13 @@ def test_a_worker_that_starts_nothing_gives_no_answer(answer, defect):
         ("forgotten-containers", "adopts only wanted containers", "retired while the worker was down"),
         ("stop-reports", "remembers stops for 2", "after SIGTERM went unreported"),
         ("stop-reports", "remembers stops for 4", "after SIGTERM went unreported"),
-        ("reply-size", "small replies", "rejected a list"),
+        ("reply-size", "4 MiB", "rejected a list"),
+        ("reply-size", "10 MiB", "rejected a list"),
+        ("forgotten-containers", "keeps unstarted", "after a failed start"),
+        ("image-pulls", "pulls for each service", "2 pulls for 2 containers of other services"),
+        ("data-folder", "relative in managers", "from `cluster init`"),
         ("image-pulls", "pulls in parallel", "6 pulls for 6 containers that started together"),
-        ("image-pulls", "forgets pulls", "2 pulls for 2 containers that started once the image was there"),
+        ("image-pulls", "forgets pulls", "2 pulls for 2 containers of other services"),
         ("early-stops", "misses stops in pull", "2 of 2 containers ran on after a scale-down during their pull"),
         ("early-stops", "misses stops in launch", "between their creation and their launch"),
         ("data-folder", "relative folder", "while an absolute one worked"),

@@ -13,9 +13,9 @@ from ansible_collections.warren.load.plugins.module_utils.node.processes import 
 from ansible_collections.warren.load.tests.support import panics
 from ansible_collections.warren.load.tests.support.worlds import free_port
 
-# Only a pause lets its start win the race. Without one, the first start, which makes the CA, is elected at once.
+# As in Raft, the election logs to standard error first. The first start, which makes the CA, always awaits it.
 MANAGER = f"""
-import os, signal, socket, sys, time
+import os, select, socket, sys, threading, time
 behaviour, port, data = os.environ["BEHAVIOUR"], int(os.environ["PORT"]), sys.argv[-1]
 os.makedirs(data, exist_ok=True)
 has_ca = os.path.exists(data + "/warren.db")
@@ -23,16 +23,23 @@ if os.path.exists(data + "/raft-log.db") or (has_ca and behaviour == "refuses"):
     sys.exit("Error: the data cannot be used")
 for name in ("warren.db", "raft-log.db"):
     open(f"{{data}}/{{name}}", "w").close()
-signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGCONT])
+print("starting", flush=True)
 is_late = has_ca and behaviour != "elected early"
-print({panics.FOLLOWS!r} + ("" if is_late else {panics.LEADS!r}), end="", flush=True)
+os.write(2, ({panics.FOLLOWS!r} + ("" if is_late else {panics.LEADS!r})).encode())
+
+def elect():
+    while is_late and select.select([], [2], [], 0)[1]:
+        time.sleep(0.01)
+    os.write(2, {panics.LEADS!r}.encode())
+
+election = threading.Thread(target=elect)
+election.start()
+while is_late and behaviour == "sleeps":
+    if not select.select([], [2], [], 0)[1]:
+        os._exit(1)
+    time.sleep(0.01)
+election.join()
 server = socket.create_server(("127.0.0.1", port))
-if is_late:
-    signal.sigwait([signal.SIGCONT])
-    if behaviour == "panics":
-        print({panics.HEADING + panics.PANIC!r}, flush=True)
-        sys.exit(2)
-    print({panics.LEADS!r}, flush=True)
 print("ready", flush=True)
 time.sleep(60)
 """
@@ -40,12 +47,12 @@ time.sleep(60)
 
 @pytest.mark.parametrize(
     ("behaviour", "attempts", "known_panics", "races"),
-    [("panics", 2, 1, 0), ("waits", 3, 0, 2), ("elected early", 4, 0, 0), ("refuses", 2, 0, 0)],
+    [("sleeps", 2, 1, 0), ("waits", 3, 0, 2), ("elected early", 4, 0, 0), ("refuses", 2, 0, 0)],
 )
 def test_the_trials_count_panics_and_races_and_leave_nothing(
     tmp_path, monkeypatch, behaviour, attempts, known_panics, races
 ):
-    for name, value in {"RACES": 2, "MAX_TRIALS": 4, "PAUSE": 0.01, "IDLE_POLLS": 10**6}.items():
+    for name, value in {"RACES": 2, "MAX_TRIALS": 4, "HOLD": 0.5}.items():
         monkeypatch.setattr(start_trials, name, value)
     node, port = tmp_path / "node", free_port()
     (tmp_path / "warren.py").write_text(MANAGER)
@@ -65,17 +72,3 @@ def test_the_trials_count_panics_and_races_and_leave_nothing(
     assert starts == {"attempts": attempts, "known_panics": known_panics, "races": races}
     assert [path.name for path in node.iterdir() if not path.name.startswith(".")] == []
     assert not supervision.accepts_connections(program.ready_ports[0])
-
-
-@pytest.mark.parametrize(
-    ("log", "runnable", "has_raced"),
-    [(panics.FOLLOWS, False, True), (panics.FOLLOWS, True, False), (panics.FOLLOWS + panics.LEADS, False, False)],
-)
-def test_a_start_that_idles_before_its_election_has_raced(tmp_path, monkeypatch, log, runnable, has_raced):
-    (tmp_path / "log").write_text(log)
-    monkeypatch.setattr(start_trials.warren_nodes, "behind", lambda pid: pid)
-    monkeypatch.setattr(start_trials.process_table, "is_runnable", lambda _pid: runnable)
-    watch = start_trials._Watch(supervision.SupervisedProgram("manager-1", [], "", str(tmp_path / "log")))
-    for _poll in range(start_trials.IDLE_POLLS):
-        watch(7)
-    assert watch.has_raced == has_raced

@@ -1,5 +1,0 @@
----
-- {replicas: 1, bystander: true}
-- {replicas: 4}
-- {mode: global}
-- {replicas: 2, failing: true, bystander: true}
