@@ -32,7 +32,7 @@ def test_its_sides_are_compared_with_the_same_verdict_and_repair(series):
     act(compare, results_dir=str(series), base="base", new="new", threshold=50)
     (summary,) = series.glob("new/*/compare-*/summary.json")
     assert_same_comparison(summary.parent, STORED)
-    assert "The defect placement is repaired." in summary.with_name("report.txt").read_text(encoding="utf-8")
+    assert "The defect placement is no longer seen." in summary.with_name("report.txt").read_text(encoding="utf-8")
 
 
 @pytest.mark.parametrize("side", ["base", "new"])

@@ -210,7 +210,7 @@ def test_one_part_shows_only_its_rows(green):
     assert (card.green, "Only the part outage ran." in card.sentence) == (True, True)
 
 
-@pytest.mark.parametrize(("stopped", "state"), [(30, "seen"), (29, "seen"), (15, "seen"), (1, "absent")])
+@pytest.mark.parametrize(("stopped", "state"), [(30, "seen"), (29, "seen"), (15, "seen"), (1, "not tested")])
 def test_an_outage_shows_its_defect_even_if_no_poll_saw_a_worker_down(green, stopped, state):
     run = green.runs["outage"]
     run["measurements"]["loss"] |= {"down": 0, "bystanders": stopped}

@@ -48,7 +48,11 @@ def fault(kind, held, *, down=0, ready_end=2, leader=None, crash=None, snapshot=
 
 def worker_lost(detected):
     loss = {"workers": 2, "down": int(detected is not None), "detection": {"low": detected}}
-    return {"faults": {"count": 1, "faults": [{"kind": "kill", "target": "w1", "start": 300.0}]}, "loss": loss, "recovery": {}}
+    return {
+        "faults": {"count": 1, "faults": [{"kind": "kill", "target": "w1", "start": 300.0, "end": None}]},
+        "loss": loss,
+        "recovery": {},
+    }
 
 
 def in_turn(*episodes, **more):

@@ -60,7 +60,8 @@ def placement_state(workers, sizes, choose):
             load[node] += 1
         events += service(number, map(str, nodes), len(nodes))
     signs = first_placement(WholeHistory(events_of(events)), [], {})
-    return observe(Measurements(defect_signs=signs), {"workers_ready": workers}, ())["placement"].state
+    environment = {"workers_ready": workers, "reproduces": "placement"}
+    return observe(Measurements(defect_signs=signs), environment, ())["placement"].state
 
 
 @pytest.mark.parametrize("workers", [2, 3, 4, 10])

@@ -33,9 +33,9 @@ def measure(end, *, retired=None, failing=False):
     return fold([], {}, {}, seen)["measurements"] | {"cleanup": {"fates": {"removed": 1}}}
 
 
-@pytest.mark.parametrize(("end", "state"), [(BY_THE_RUN, "seen"), (BY_WARREN, "absent")])
-def test_a_container_that_outlives_its_record_is_an_orphan(end, state):
-    assert observe(measure(end), {}, ())["orphans"]["state"] == state
+@pytest.mark.parametrize(("end", "count"), [(BY_THE_RUN, 1), (BY_WARREN, 0)])
+def test_a_container_that_outlives_its_record_is_an_orphan(end, count):
+    assert observe(measure(end), {}, ())["orphans"].count == count
 
 
 @pytest.mark.parametrize(("end", "count"), [(BY_THE_RUN, 1), (BY_WARREN, 0)])
