@@ -97,7 +97,7 @@ def test_a_start_that_failed_can_be_tried_again(ssh_hosts: SshHosts) -> None:
     broken = str(ssh_hosts.program("--no-such-option"))
     for _time in range(2):
         said = ssh_hosts.play("cluster-up", 2, warren_load_binary=broken, warren_load_workers=0)
-        assert "its log is in" in said
+        assert "the log of manager-1 is in" in said
         assert "ended with exit code 1 before it was ready" in said
 
 
