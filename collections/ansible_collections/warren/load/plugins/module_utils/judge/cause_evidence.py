@@ -283,9 +283,11 @@ def _workers_took_the_time(case: CauseCase) -> bool:
     if case.miss.family != "containers" or case.miss.name in _SCHEDULING:
         return False
     wait, to_process = case.measurements.await_, case.measurements.containers.create_to_process
-    start_seconds = (to_process.p99.value or 0) - (wait.scheduling_latency.max.value or 0)
-    started_late = case.miss.name == "start-p99" and 2 * start_seconds > (wait.create_to_running.p99.value or 0)
-    return started_late or stuck_on_workers(case.measurements)
+    started, placed, running = to_process.p99.value, wait.scheduling_latency.max.value, wait.create_to_running.p99.value
+    started_late = (
+        started is not None and placed is not None and running is not None and 2 * (started - placed) > running
+    )
+    return (case.miss.name == "start-p99" and started_late) or stuck_on_workers(case.measurements)
 
 
 def time_was_spent_there(case: CauseCase) -> bool:
