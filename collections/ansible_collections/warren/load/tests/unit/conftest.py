@@ -12,12 +12,19 @@ import hypothesis
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.ansible_glue import shell
+from ansible_collections.warren.load.plugins.plugin_utils.settings import follow_up
 
 hypothesis.settings.register_profile("seeded", deadline=None, derandomize=True)
 hypothesis.settings.load_profile("seeded")
 
 # Each worker keeps all tests and their imports in memory. At the default threshold, it scans them far too often.
 gc.set_threshold(50_000)
+
+
+@pytest.fixture(autouse=True)
+def _no_earlier_task():
+    """Ansible forks for each task, so that none sees the cluster of an earlier one."""
+    follow_up._selected_by_play.clear()
 
 
 @pytest.fixture

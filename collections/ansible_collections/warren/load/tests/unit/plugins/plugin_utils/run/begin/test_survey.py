@@ -224,8 +224,7 @@ def test_the_advice_offers_a_cluster_with_the_settings_of_its_play(run):
     assert re.findall(r"-e (\w+)=", command) == [*(f"warren_load_{name}" for name in kept), "wipe"]
 
 
-def test_only_cluster_up_gets_more_of_a_play_than_its_cluster(run, monkeypatch):
-    monkeypatch.setattr(follow_up, "_selected_by_play", {})
+def test_only_cluster_up_gets_more_of_a_play_than_its_cluster(run):
     follow_up.remember_cluster(*run(STEPS, scale="large").variables.context)
     assert follow_up.follow_up("cluster-up").variables["warren_load_scale"] == "large"
     assert list(follow_up.follow_up("cleanup").variables) == ["warren_load_state_dir"]
