@@ -206,7 +206,7 @@ _KINDS_BY_CODE: dict[str, type[WarrenError]] = {
 _VAGUE_CODES = ("UNKNOWN", "INTERNAL", "INVALID_ARGUMENT")
 _TAKE_A_TOKEN = ("RequestCertificate", "JoinCluster")
 # What each call deletes. v1.6.0 acknowledges these for any id.
-_DELETES = {"DeleteService": "service", "DeleteSecret": "secret", "DeleteVolume": "volume", "RemoveNode": "node"}
+DELETES = {"DeleteService": "service", "DeleteSecret": "secret", "DeleteVolume": "volume", "RemoveNode": "node"}
 
 
 def _innermost_status(code: str, details: str) -> tuple[str, str]:
@@ -275,9 +275,9 @@ def classify(code: str, details: str, method: str = "") -> WarrenError:
         return NotLeader(details, code, method, next(reversed(_ADDRESS.findall(original)), None))
     if code in ("UNAUTHENTICATED", "PERMISSION_DENIED") and method in _TAKE_A_TOKEN:
         kind = InvalidToken
-    if kind is NotFound and method in _DELETES:
+    if kind is NotFound and method in DELETES:
         code_inside, text = _innermost_status(code, original)
-        if code_inside == "NOT_FOUND" or _NOT_FOUND.findall(text)[-1:] == [_DELETES[method]]:
+        if code_inside == "NOT_FOUND" or _NOT_FOUND.findall(text)[-1:] == [DELETES[method]]:
             kind = AlreadyDeleted
     return kind(details, code, method)
 

@@ -44,16 +44,15 @@ _LISTS = {
     "GetIngress": "ListIngresses",
     "GetTLSCertificate": "ListTLSCertificates",
 }
-# For each write to an existing record: the lookup of that record, and the field that has its id.
-_WRITES = {
-    "UpdateService": ("GetService", "id"),
-    "UpdateServiceImage": ("GetService", "id"),
-    "DeleteService": ("GetService", "id"),
-    "Heartbeat": ("GetNode", "node_id"),
-    "RemoveNode": ("GetNode", "id"),
-    "UpdateContainerStatus": ("GetContainer", "container_id"),
+# The lookup of the record that each write needs.
+_LOOKUP_OF = {
+    **dict.fromkeys(("UpdateService", "UpdateServiceImage", "RollbackService", "DeleteService"), "GetService"),
+    **dict.fromkeys(("Heartbeat", "RemoveNode"), "GetNode"),
+    **dict.fromkeys(("UpdateContainerStatus", "ReportContainerHealth"), "GetContainer"),
+    **dict.fromkeys(("UpdateIngress", "DeleteIngress"), "GetIngress"),
+    "DeleteTLSCertificate": "GetTLSCertificate",
 }
-_DELETES = ("DeleteService", "RemoveNode")
+_KEYS = ("container_id", "node_id", "id", "name")  # the first that a request has names its record
 _WORD = re.compile(r"\b[^\W\d]+\b")
 
 
@@ -85,7 +84,7 @@ class Wording:
     async def _kind(self, error: WarrenError, request: Message) -> type[WarrenError] | None:
         lookup, is_write = _lookup_of(error.method, request), METHODS[error.method].write
         if lookup and await self._says_missing(lookup, error):
-            return AlreadyDeleted if error.method in _DELETES else NotFound
+            return AlreadyDeleted if error.method in errors.DELETES else NotFound
         info: ClusterInfo = await self._send("GetClusterInfo", message("GetClusterInfoRequest")())
         if not (info.leader_addr and (len(info.servers) == 1 or self._is_own(info.leader_id))):
             # If it answers another write in the same words, it has refused the call unread.
@@ -94,8 +93,8 @@ class Wording:
                 return NotLeader if info.leader_addr else NoLeader
             return OutcomeUnknown if is_write else None
         # A write may have other words than the lookup. But a delete that removed the record must not fail.
-        if lookup and is_write and error.method not in _DELETES:
-            answer = await self._error_of(lookup.method, id=lookup.key)
+        if lookup and is_write and not error.method.startswith(("Delete", "Remove")):
+            answer = await self._error_of(lookup.method, **{lookup.field: lookup.key})
             if answer and (isinstance(answer, NotFound) or await self._says_missing(lookup, answer)):
                 return NotFound
         return None
@@ -131,11 +130,11 @@ class Wording:
 
 def _lookup_of(method: str, request: Message) -> _Lookup | None:
     """Return how to look up the one record that a request is about, if there is one."""
-    if method in _WRITES:
-        lookup, field = _WRITES[method]
-        return _Lookup(lookup, "id", key) if (key := getattr(request, field)) else None
-    named = (_Lookup(method, field, key) for field in ("id", "name") if (key := getattr(request, field, "")))
-    return next(named, None) if method in _LISTS else None
+    lookup = _LOOKUP_OF.get(method, method)
+    for field in _KEYS if lookup in _LISTS else ():
+        if key := getattr(request, field, ""):
+            return _Lookup(lookup, field.rpartition("_")[2], key)
+    return None
 
 
 def _cause(error: WarrenError, key: str) -> list[str]:

@@ -93,3 +93,19 @@ def test_a_follower_s_refusal_is_recognised_in_any_words(leader, kind, method, w
 )
 def test_a_write_of_a_manager_that_then_no_longer_leads_may_have_happened(afterwards):
     assert outcome("CreateService", {}, CreateService=saying("deposed"), **afterwards) == (errors.OutcomeUnknown, False)
+
+
+@pytest.mark.parametrize(
+    ("method", "fields", "lookup", "listing"),
+    [
+        ("ReportContainerHealth", {"container_id": "a1"}, "GetContainer", "ListContainers"),
+        ("UpdateContainerStatus", {"container_id": "a1", "node_id": "w1"}, "GetContainer", "ListContainers"),
+        ("Heartbeat", {"node_id": "w1"}, "GetNode", "ListNodes"),
+        ("RollbackService", {"id": "a1"}, "GetService", "ListServices"),
+        ("DeleteIngress", {"name": "web"}, "GetIngress", "ListIngresses"),
+    ],
+)
+def test_each_kind_of_record_can_be_missing(method, fields, lookup, listing):
+    empty = message(METHODS[listing].response)()
+    handlers = {method: saying("nope"), lookup: saying("nope"), listing: lambda _request: empty}
+    assert outcome(method, fields, **handlers) == (errors.NotFound, False)
