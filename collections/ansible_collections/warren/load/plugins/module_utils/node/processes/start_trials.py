@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Provoke the defect `start-panic`: start `cluster init`, and hold its election back for longer than a fixed wait.
 
-Raft logs to standard error before it calls an election, and Warren prints its progress to standard output. So a full
+Raft logs each step of an election to standard error, and Warren prints its progress to standard output. So a full
 pipe on standard error stops only Raft. Each trial keeps the CA of the first start, whose key takes long to generate.
 """
 
@@ -12,6 +12,7 @@ from __future__ import annotations
 import contextlib
 import glob
 import os
+import select
 import time
 from dataclasses import replace
 
@@ -19,32 +20,54 @@ from ..system import process_program, process_table
 from . import start_crash, supervision, warren_command
 
 RACES = 2  # the trials that must have a late election
-MAX_TRIALS = 8
+MAX_TRIALS = 12
 HOLD = 8.0  # seconds. A build that awaits its election hardly gives up so soon
 RAFT_FILES = "raft*"
 PIPE_BYTES = 1 << 16
+FILLER = "\0"
+_CALLED, _WON = "starting election", "election won"  # the Raft library's words, not Warren's
 
 
 class _Hold:
-    """Follows one start, and keeps the pipe of its standard error full for HOLD once Raft awaits the election."""
+    """Follows one start. It lets standard error through bit by bit, and not for HOLD once Raft calls the election.
 
-    def __init__(self, pipe: int, log_file: str) -> None:
-        self._pipe, self._log_file = pipe, log_file
+    An earlier hold would also stop the bootstrap, for which Warren waits.
+    """
+
+    def __init__(self, pipe: int) -> None:
+        self._pipe = pipe
         self._errors = ""
-        self.began: float | None = None
+        self._began: float | None = None
 
     def __call__(self, _pid: int) -> None:
-        if self.began is not None and time.monotonic() - self.began < HOLD:
+        if self._began is not None and time.monotonic() - self._began < HOLD:
             return
+        self._drain()
+        if self._began is not None or _WON in self._errors:
+            return
+        if _CALLED not in self._errors:
+            select.select([self._pipe], [], [], supervision.POLL)
+            self._drain()
+        for size in (PIPE_BYTES, 1):
+            with contextlib.suppress(BlockingIOError):
+                while True:
+                    os.write(self._pipe, FILLER.encode() * size)
+        if _CALLED in self._errors:
+            self._began = time.monotonic()
+
+    def _drain(self) -> None:
         with contextlib.suppress(BlockingIOError):
-            self._errors += os.read(self._pipe, PIPE_BYTES).decode(errors="replace")
-        # A build that prints nothing to standard output would be held up as a whole.
-        if self.began is None and start_crash.awaits_election(self._errors) and process_table.read_text(self._log_file):
-            self.began = time.monotonic()
-            for size in (PIPE_BYTES, 1):
-                with contextlib.suppress(BlockingIOError):
-                    while True:
-                        os.write(self._pipe, b" " * size)
+            while True:
+                self._errors += os.read(self._pipe, PIPE_BYTES).decode(errors="replace")
+
+    def was_in_time(self) -> bool:
+        """Return whether Raft had started, and had not won when the pipe was last filled."""
+        self._drain()
+        passed = self._errors.rpartition(FILLER)[0]
+        return start_crash.awaits_election(passed) and _WON not in passed
+
+    def has_held(self) -> bool:
+        return self._began is not None and self.was_in_time()
 
 
 def _trial(program: supervision.SupervisedProgram, starts: start_crash.StartAttempts) -> None:
@@ -52,14 +75,17 @@ def _trial(program: supervision.SupervisedProgram, starts: start_crash.StartAtte
     path = f"{program.log_file}.{starts['attempts']}.pipe"
     os.mkfifo(path, 0o600)
     pipe = os.open(path, os.O_RDWR | os.O_NONBLOCK)
-    hold = _Hold(pipe, program.log_file)
+    hold = _Hold(pipe)
     starts["attempts"] += 1
     try:
         supervision.start(replace(program, argv=["sh", "-c", 'exec "$@" 2>"$0"', path, *program.argv]), hold)
-        starts["races"] += hold.began is not None
-    except supervision.SupervisionError as error:  # before Raft starts, a sound build may refuse such data
-        starts["known_panics"] += bool(error.crash and hold.began is not None)
-        raise
+        # A build that prints nothing to standard output was held up as a whole.
+        starts["races"] += hold.has_held() and bool(process_table.read_text(program.log_file))
+    except supervision.SupervisionError as error:
+        if not error.crash:
+            raise
+        # Any other end decides nothing: a sound build may refuse such data, and the election may overtake a panic.
+        starts["known_panics"] += hold.was_in_time()
     finally:
         supervision.stop(program.pid_file, 0.0)
         os.close(pipe)

@@ -12,3 +12,5 @@ steps:
 objectives:
   # After the pause, the manager must first work off the connections that the polls have opened meanwhile.
   - {id: write-outage, disabled: true}
+  # With the defect, workers go down once the pause is over. The reproducer's own rule times the loss of the dead one.
+  - {id: worker-detection, disabled: true}

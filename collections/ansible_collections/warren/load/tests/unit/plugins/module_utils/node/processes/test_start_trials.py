@@ -15,7 +15,7 @@ from ansible_collections.warren.load.tests.support.worlds import free_port
 
 # As in Raft, the election logs to standard error first. The first start, which makes the CA, always awaits it.
 MANAGER = f"""
-import os, select, socket, sys, threading, time
+import os, select, socket, sys, time
 behaviour, port, data = os.environ["BEHAVIOUR"], int(os.environ["PORT"]), sys.argv[-1]
 os.makedirs(data, exist_ok=True)
 has_ca = os.path.exists(data + "/warren.db")
@@ -25,20 +25,13 @@ for name in ("warren.db", "raft-log.db"):
     open(f"{{data}}/{{name}}", "w").close()
 print("starting", flush=True)
 is_late = has_ca and behaviour != "elected early"
-os.write(2, ({panics.FOLLOWS!r} + ("" if is_late else {panics.LEADS!r})).encode())
-
-def elect():
-    while is_late and select.select([], [2], [], 0)[1]:
-        time.sleep(0.01)
-    os.write(2, {panics.LEADS!r}.encode())
-
-election = threading.Thread(target=elect)
-election.start()
-while is_late and behaviour == "sleeps":
-    if not select.select([], [2], [], 0)[1]:
-        os._exit(1)
+calls, wins = "raft: starting election\\n", "raft: election won\\n" + {panics.LEADS!r}
+os.write(2, ({panics.FOLLOWS!r} + calls + ("" if is_late else wins)).encode())
+while is_late and select.select([], [2], [], 0)[1]:
     time.sleep(0.01)
-election.join()
+if is_late and behaviour == "sleeps":
+    sys.exit("any words")
+os.write(2, wins.encode())
 server = socket.create_server(("127.0.0.1", port))
 print("ready", flush=True)
 time.sleep(60)
@@ -47,12 +40,17 @@ time.sleep(60)
 
 @pytest.mark.parametrize(
     ("behaviour", "attempts", "known_panics", "races"),
-    [("sleeps", 2, 1, 0), ("waits", 3, 0, 2), ("elected early", 4, 0, 0), ("refuses", 2, 0, 0)],
+    [
+        ("sleeps", 2, 1, 0),
+        ("waits", 3, 0, 2),
+        ("elected early", 4, 0, 0),
+        ("refuses", 4, 0, 0),
+    ],
 )
 def test_the_trials_count_panics_and_races_and_leave_nothing(
     tmp_path, monkeypatch, behaviour, attempts, known_panics, races
 ):
-    for name, value in {"RACES": 2, "MAX_TRIALS": 4, "HOLD": 0.5}.items():
+    for name, value in {"RACES": 2, "MAX_TRIALS": 4, "HOLD": 0.2}.items():
         monkeypatch.setattr(start_trials, name, value)
     node, port = tmp_path / "node", free_port()
     (tmp_path / "warren.py").write_text(MANAGER)
