@@ -16,7 +16,7 @@ import select
 import time
 from dataclasses import replace
 
-from ..system import process_program, process_table
+from ..system import ports, process_program, process_table
 from . import start_crash, supervision, warren_command
 
 RACES = 2  # the trials that must have a late election
@@ -70,6 +70,14 @@ class _Hold:
         return self._began is not None and self.was_in_time()
 
 
+def _kill(program: supervision.SupervisedProgram) -> None:
+    """Kill the manager, and wait for its ports. Its other threads may hold them after the first has ended."""
+    supervision.stop(program.pid_file, 0.0)
+    end = time.monotonic() + supervision.KILL_SECONDS
+    while any(map(ports.is_in_use, [*program.ready_ports, *program.free_ports])) and time.monotonic() < end:
+        time.sleep(supervision.POLL)
+
+
 def _trial(program: supervision.SupervisedProgram, starts: start_crash.StartAttempts) -> None:
     """Count one start. Whatever its last words, it has the defect if it ends because its election is late."""
     path = f"{program.log_file}.{starts['attempts']}.pipe"
@@ -87,7 +95,7 @@ def _trial(program: supervision.SupervisedProgram, starts: start_crash.StartAtte
         # Any other end decides nothing: a sound build may refuse such data, and the election may overtake a panic.
         starts["known_panics"] += hold.was_in_time()
     finally:
-        supervision.stop(program.pid_file, 0.0)
+        _kill(program)
         os.close(pipe)
 
 
@@ -103,7 +111,7 @@ def run(program: supervision.SupervisedProgram, retries: int, starts: start_cras
     starts["races"] = 0
     supervision.start_retrying(first, retries, starts)
     try:
-        supervision.stop(program.pid_file, 0.0)
+        _kill(program)
         with contextlib.suppress(supervision.SupervisionError):
             while starts["races"] < RACES and starts["attempts"] < MAX_TRIALS and not starts["known_panics"]:
                 supervision.remove(glob.glob(os.path.join(glob.escape(data_dir), RAFT_FILES)))
