@@ -87,7 +87,11 @@ def test_a_fault_run_has_the_stages_in_the_order_of_load_yml():
 
 def test_tasks_ask_the_run_for_exactly_the_values_that_it_has() -> None:
     """Ansible evaluates some of these lookups only in a red run, or with `keep`."""
-    paths = [*PLAYBOOKS.glob("*.yml"), *PLAYBOOKS.parent.glob("roles/**/*.yml")]
+    paths = [
+        *PLAYBOOKS.glob("*.yml"),
+        *PLAYBOOKS.parent.glob("roles/**/*.yml"),
+        *PLAYBOOKS.parent.glob("roles/**/*.j2"),
+    ]
     text = "".join(path.read_text(encoding="utf-8") for path in paths)
     assert set(re.findall(r"'warren\.load\._run',\s+'(\w+)'", text)) == set(VALUES)
     stages = set(re.findall(r"\bstage: (\w+)", text))

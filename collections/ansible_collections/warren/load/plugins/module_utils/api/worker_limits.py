@@ -8,7 +8,3 @@ from __future__ import annotations
 MAX_REPLY_BYTES = 4 << 20  # gRPC's default limit on a received message, which Warren's worker keeps
 TOO_LARGE = "received message larger than max"  # what gRPC says of a larger one
 STOPPED_RETENTION = 2.0  # seconds after which the worker forgets a stopped container, whether reported or not
-
-# The runtime id that the cleanup writes into each record that it purges. Hollow workers stop reporting such a
-# container, also those that the cleanup cannot signal. Warren's worker does not read the field.
-PURGE_MARK = "purged-by-warren-load"

@@ -318,7 +318,8 @@ def overloaded(case: CauseCase) -> bool:
 
 def surplus(run: Measurements) -> int:
     """Return how many containers Warren created without a reason, other than replacements."""
-    return max(0, (run.invariants.containers_extra or 0) - (run.invariants.containers_ended or 0))
+    replaced = (run.invariants.containers_ended or 0) + (run.invariants.containers_lapsed or 0)
+    return max(0, (run.invariants.containers_extra or 0) - replaced)
 
 
 def load_was_multiplied(case: CauseCase) -> bool:

@@ -53,18 +53,17 @@ def suspicions(
         if check.verdict(_without_cpu_wait(row, measured, wait))[0] != "fail":
             own_text = describe_wait("a manager", wait)
             yield STARVED_AND_LATE, audit.managers.disturbance if measured.starved is None else own_text
-    for shortage in filter(None, _shortages(miss, run, audit, is_timed=is_timed)):
+    for shortage in filter(None, _shortages(miss, run, audit)):
         yield STARVED_AND_LATE | _exceptions(miss, run), shortage
 
 
-def _shortages(miss: Miss, run: Measurements, audit: RunAudit, *, is_timed: bool) -> Iterator[str]:
+def _shortages(miss: Miss, run: Measurements, audit: RunAudit) -> Iterator[str]:
     """If a miss is late work, yield the waits of at least half of the time that it may follow from, or else ""."""
     throughout = audit.managers.disturbance if is_starved(audit.managers.disturbed, unfinished=True) else ""
     of_calls = run.latency.response_time.max.starved
     during_calls = describe_wait("a manager", of_calls) if of_calls and is_starved(of_calls, unfinished=True) else ""
     # A phase has a shortage only if it left work unfinished, so work that ran and then went missing has none.
     by_path = {
-        "await.": throughout if is_timed else "",
         "scale.unconverged": run.scale.cpu_shortage,
         "rolling_update.unconverged": run.rolling_update.cpu_shortage,
         "cleanup.containers_left": run.cleanup.cpu_shortage,
@@ -112,7 +111,9 @@ def _of_timeouts(miss: Miss, run: Measurements) -> Fact:
     if miss.family != "calls":
         refused = {rpc.method for rpc in rpcs if rpc.refused}
         own = [rpc for rpc in rpcs if rpc.method in (("CreateService",) if miss.family == "creates" else refused)]
-        answers, other_errors = [rpc.max for rpc in own], any(map(other_than_timeouts, own)) or not own
+        answers = [rpc.max for rpc in own]
+        # Warren's own timeouts count as refusals. Those have a shortage only if each was slow.
+        other_errors = not own or (miss.family == "creates" and any(map(other_than_timeouts, own)))
     slowest = max(list(filter(None, answers)) or [rpc.max for rpc in rpcs if rpc.max], default=math.inf)
     return holding({Fact.HANG: slowest < SLOW_ANSWER_MS, Fact.WRONG_RESULT: other_errors})
 

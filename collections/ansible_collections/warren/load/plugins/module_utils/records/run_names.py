@@ -12,6 +12,9 @@ import secrets
 import zlib
 
 PREFIX = "wl-"
+# The runtime id that the cleanup writes into each record that it purges. Hollow workers stop reporting such a
+# container, also those that the cleanup cannot signal. Warren's worker does not read the field.
+PURGE_MARK = "purged-by-warren-load"
 _RUN_ID = r"[0-9]{8}-[0-9]{6}-[0-9a-f]{4}"
 _SERVICE = re.compile(rf"{PREFIX}({_RUN_ID})-(?:[0-9]{{4,}}-)?([0-9]{{4,}})")
 _CLAIM = re.compile(rf"{PREFIX}({_RUN_ID})-claim")

@@ -132,7 +132,7 @@ def _subject(parts: Sequence[PartResult], seconds: float) -> str:
 def _caveats(plan: Qualification, parts: Sequence[PartResult]) -> Iterator[str]:
     load_audits = (part.run.document.get("audit") for part in parts if part.run and part.name == LOAD)
     if any(reservation("pass", audit) for audit in load_audits):
-        yield "The generator was not fit to measure, so the latencies may be too high."
+        yield "The generator was delayed, so the latencies may be overstated."
     marks = {mark for part in parts if part.run for mark in part.run.document["run"]["marks"]}
     if "simulator" in marks:
         yield wording.MARK_SENTENCES["simulator"]

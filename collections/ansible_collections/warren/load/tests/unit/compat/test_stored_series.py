@@ -89,7 +89,7 @@ def test_resuming_with_more_runs_keeps_the_stored_ones(series, monkeypatch):
         store(series / side, document)
 
     monkeypatch.setattr(launch.Supervisors, "start", start)
-    monkeypatch.setattr(launch.Supervisors, "wait", lambda *_unused: (started.pop(), 0))
+    monkeypatch.setattr(launch.Supervisors, "poll", lambda *_unused: (started.pop(), 0))
     assert resume(series, runs=3)["verdict"] == "slower"
     assert read_json(series / "series.json")["attempts"][:4] == read_json(STORED / "series.json")["attempts"]
     runs = read_json(series / "summary.json")["runs"]

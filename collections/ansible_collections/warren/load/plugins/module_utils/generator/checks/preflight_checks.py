@@ -17,8 +17,8 @@ import typing as t
 from ...api.hollow_nodes import is_numbered
 from ...api.images import image_name_error
 from ...api.timers import HEARTBEAT
-from ...node.processes.warren_nodes import address_remedy
 from ...node.symptoms import NO_CONNECTION, NO_WORKERS, WRONG_REPLY, Symptom, symptom
+from ...node.system.addresses import address_remedy
 from ...records import defaults
 from ...records.host_report import HostFacts, HostReport, worker_nodes
 from ...text.host_trouble import by_reason
@@ -154,7 +154,7 @@ def missing_manager_cause(hosts: list[HostReport]) -> str:
         return ""
     for name, servers in (row for host in hosts for row in host.get("_servers", {}).items()):
         found = f"{name} has no manager at that address, but a server on {truncate_list(servers)}."
-        return f"{found} {address_remedy(servers)}"
+        return f"{found} {address_remedy(servers[0])}"
     if unreachable := [host["name"] for host in hosts if host.get("unreachable")]:
         return (
             f"Ansible cannot log in to {truncate_list(unreachable)} either: start the machine (for a Lima VM, run "

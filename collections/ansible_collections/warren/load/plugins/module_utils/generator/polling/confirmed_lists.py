@@ -12,9 +12,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ...api.worker_limits import PURGE_MARK
 from ...records.digest import RECENT_RECORDS
-from ...records.run_names import run_id_of_trial
+from ...records.run_names import PURGE_MARK, run_id_of_trial
 
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable

@@ -29,11 +29,17 @@ from ...api.errors import NotFound, WarrenError, is_transient, outcome_is_unknow
 from ...api.images import fingerprint
 from ...api.schema import message
 from ...api.timers import HEARTBEAT
-from ...api.worker_limits import PURGE_MARK
 from ...node.processes import supervision
 from ...records.digest import digest_of
 from ...records.events import CreateOutcome, Deleted, DeleteSent, Event, ReportsIgnored
-from ...records.run_names import is_foreign, run_id_of_canary, run_id_of_claim, run_id_of_probe, run_id_of_trial
+from ...records.run_names import (
+    PURGE_MARK,
+    is_foreign,
+    run_id_of_canary,
+    run_id_of_claim,
+    run_id_of_probe,
+    run_id_of_trial,
+)
 from ...text.units import pluralize
 from ..checks import lost_writes
 from ..polling.observing import Observer, in_background

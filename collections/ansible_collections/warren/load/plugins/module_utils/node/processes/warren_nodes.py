@@ -93,14 +93,6 @@ def servers(api_addresses: Sequence[str]) -> list[str]:
     return sorted({*found, *(address for port in ports for address in process_table.listen_addresses(port))})
 
 
-def address_remedy(server_addresses: Sequence[str]) -> str:
-    """Return how to reach a manager that listens on one of the addresses from servers()."""
-    remedy = f"If that is the manager, set warren_load_api_address={server_addresses[0]} for its host"
-    if addresses.parse(server_addresses[0]).is_loopback:
-        return f"{remedy}, and list that host in the group generators: no other machine reaches a loopback address."
-    return f"{remedy}."
-
-
 def workers_of(api_addresses: Sequence[str]) -> list[int]:
     """Return all workers that certainly connect to one of the addresses. The same port is not enough.
 

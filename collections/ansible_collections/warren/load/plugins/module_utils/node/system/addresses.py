@@ -84,3 +84,11 @@ def _can_bind(ip: str) -> bool:
     except OSError:
         return False
     return True
+
+
+def address_remedy(server_address: str) -> str:
+    """Return how to reach a manager that listens on this address."""
+    remedy = f"If that is the manager, set warren_load_api_address={server_address} for its host"
+    if parse(server_address).is_loopback:
+        return f"{remedy}, and list that host in the group generators: no other machine reaches a loopback address."
+    return f"{remedy}."

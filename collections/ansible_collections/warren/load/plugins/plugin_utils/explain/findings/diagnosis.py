@@ -14,8 +14,9 @@ import typing as t
 
 from ....module_utils.api.known_defects import FORGOTTEN_CONTAINERS, PLACEMENT, RECORDS
 from ....module_utils.node.inspection.diagnostics import LogSymptom, ProcessState
-from ....module_utils.node.processes.warren_nodes import NOT_RUNNING, address_remedy
+from ....module_utils.node.processes.warren_nodes import NOT_RUNNING
 from ....module_utils.node.system import journald
+from ....module_utils.node.system.addresses import address_remedy
 from ....module_utils.text.host_trouble import Trouble, by_reason
 from ....module_utils.text.units import pluralize, truncate_list
 from ...display.host_names import folded
@@ -184,7 +185,7 @@ def check_managers_running(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticFi
                 "managers",
                 f"No manager was found at the address that the inventory has for {host}.",
                 f"A server listens on {truncate_list(servers)}." if row["why"] == NOT_RUNNING else _exit_evidence(row),
-                address_remedy(servers),
+                address_remedy(servers[0]),
             )
             continue
         signs = row.get("signs", {})

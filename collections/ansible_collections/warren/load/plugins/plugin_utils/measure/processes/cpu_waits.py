@@ -199,9 +199,11 @@ class _Marker:
             return
         window = (self.first_sent or 0.0, math.inf)
         share = max(series.mean(window) or 0.0 for series in self.waits.values())
+        if is_starved(share, unfinished=True):  # a pass then queues behind late commits, for an unknown time
+            share = 1.0
         for figure in measurements.await_.overall_scheduling_latency.statistics.values():
             if figure.value:
-                figure.update(self._starved(min(1.0, share) * min(1.0, work_seconds / figure.value)))
+                figure.update(self._starved(share * min(1.0, work_seconds / figure.value)))
 
     def mark_overall_rate(self, measurements: Measurements) -> None:
         """Mark the overall create rate in place, if it is that of the probe services."""

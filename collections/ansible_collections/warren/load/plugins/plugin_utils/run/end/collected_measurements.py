@@ -33,10 +33,10 @@ from ..worker_kinds import count_workers
 from . import fold, run_notes
 
 # The key under which the result of unlocking the cluster is stored. The space prevents a clash with a step's key.
-REGISTRATIONS = "registrations"
 RELEASE = "claim release"
 ABORT = "aborted run"
 TRIAL = "container trial"
+REGISTRATIONS = "node registrations"
 START = "failed start"
 cached = functools.cached_property
 
@@ -98,7 +98,6 @@ class CollectedMeasurements:
             ABORT: abort.record(self._run),
             TRIAL: container_trial.record(self._run),
             START: start_blame.bed_record(self._run),
-            REGISTRATIONS: registrations.record(self._run),
             RELEASE: {} if release is cleanup else release,
         }
         return {
@@ -110,7 +109,10 @@ class CollectedMeasurements:
 
     @cached
     def records(self) -> dict[str, StepRecord]:
-        return {key: load(StepRecord, result) for key, result in self.results.items() if key not in self._left_out}
+        results = {key: result for key, result in self.results.items() if key not in self._left_out}
+        if self.preflight and (wrong := registrations.record(self._run)):
+            results[REGISTRATIONS] = wrong
+        return {key: load(StepRecord, result) for key, result in results.items()}
 
     @property
     def preflight(self) -> Result:

@@ -25,8 +25,12 @@ from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import ORPHANS, STOP_REPORTS
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import PURGE_MARK, STOPPED_RETENTION
-from ansible_collections.warren.load.plugins.module_utils.records.run_names import is_foreign, run_id_of_failing
+from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import STOPPED_RETENTION
+from ansible_collections.warren.load.plugins.module_utils.records.run_names import (
+    PURGE_MARK,
+    is_foreign,
+    run_id_of_failing,
+)
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterable

@@ -97,10 +97,13 @@ def test_only_a_wait_at_the_time_of_the_slow_calls_excuses_them(starved_at, ahea
     assert row(measurements, "api-latency-p99", audit)["verdict"] == verdict
 
 
-@pytest.mark.parametrize(("placing", "verdict"), [(1.0, "fail"), (8.0, "invalid")])
-def test_a_busy_host_lengthens_the_work_of_the_scheduler_but_not_its_period(placing, verdict):
+@pytest.mark.parametrize(
+    ("latency", "placing", "verdict"),
+    [(19.9, 1.0, "fail"), (19.9, 8.0, "invalid"), (55.0, 1.0, "fail"), (55.0, 14.0, "invalid")],
+)
+def test_a_busy_host_lengthens_the_work_of_the_scheduler_but_not_its_period(latency, placing, verdict):
     resources = {"managers": [{"name": "manager-1", "cpu_wait": " ".join(f"{now}:{700 * now}" for now in range(90))}]}
-    slow = {"p99": {"value": 19.9, "unit": "s"}}
+    slow = {"p99": {"value": latency, "unit": "s"}}
     waited = AWAITED | {"overall_scheduling_latency": slow, "scheduler": {"rows": [{"t": 0.0, "duration": placing}]}}
     measurements = with_starved_fractions({"await": waited}, manager_waits(resources, {}), busy=True)
     audit = {"managers": {"disturbed": 0.7, "disturbance": "manager-1 waited"}}

@@ -25,10 +25,14 @@ from ansible_collections.warren.load.plugins.module_utils.api.channel import PLA
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.errors import DeadlineExceeded, Rejected
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import MAX_REPLY_BYTES, PURGE_MARK
+from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import MAX_REPLY_BYTES
 from ansible_collections.warren.load.plugins.module_utils.node.containers import container_kills
 from ansible_collections.warren.load.plugins.module_utils.records import hollow_log
-from ansible_collections.warren.load.plugins.module_utils.records.run_names import failing_name, service_name
+from ansible_collections.warren.load.plugins.module_utils.records.run_names import (
+    PURGE_MARK,
+    failing_name,
+    service_name,
+)
 from ansible_collections.warren.load.tests.support import http2_server
 from warren_simulator import connection
 from warren_simulator import fleet as fleet_module

@@ -16,6 +16,7 @@ import time
 import typing as t
 from collections.abc import Awaitable, Callable
 from pathlib import Path
+from unittest.mock import AsyncMock
 
 import hpack
 import pytest
@@ -612,6 +613,7 @@ def test_what_a_server_can_say_is_the_same_error_as_with_grpc() -> None:
         server = Http2Server(answer)
         differ = {}
         async with server.running(), _both(server) as (client, lean):
+            client.wording.explain = AsyncMock(side_effect=lambda error, _request: error)  # it would use up answers
             for what in ANSWERS:
                 theirs = await _outcome(client.call("ListNodes", timeout=TIMEOUT))
                 ours = await _outcome(lean.raw("ListNodes", TIMEOUT)(b""))

@@ -88,22 +88,6 @@ def test_an_update_that_ended_with_the_old_image_was_not_merely_late(old_image, 
     assert verdict("update-finished", run) == expected
 
 
-@pytest.mark.parametrize(
-    ("audit", "changes", "expected"),
-    [
-        (BUSY, {}, "invalid"),
-        ({"managers": {"disturbed": 0.3, "disturbance": STARVED}}, {}, "fail"),
-        (BUSY, {"unplaced_for": 60}, "fail"),
-    ],
-)
-def test_a_queue_at_the_scheduler_is_excused_unless_nothing_moves(audit, changes, expected):
-    p99 = {"value": 55, "unit": "s", "starved": 0.1, "timers": 20}
-    assert (
-        verdict("scheduler-latency", {"await": {"overall_scheduling_latency": {"p99": p99}} | changes}, audit)
-        == expected
-    )
-
-
 def test_a_real_workers_failed_heartbeats_count_as_lateness():
     run = {"workers": {"lost": 1}, "resources": {"workers": [{"name": "w", "log": {"heartbeats_failed": 7}}]}}
     assert (verdict("workers-kept", run), verdict("workers-kept", run, {})) == ("invalid", "fail")

@@ -74,14 +74,14 @@ def machine(monkeypatch):
 def test_roots_sandbox_needs_sudo(machine, playbook):
     machine.start(0, ROOTS)
     assert machine.meets(playbook) == f"The sandbox runs as root, so use sudo: sudo {SAME}"
-    assert machine.meets("ab") == f"The sandbox runs as root, so stop it first: sudo {DOWN}"
+    assert machine.meets("ab") == f"The sandbox runs as root, so stop it first, which loses its services: sudo {DOWN}"
 
 
 def test_the_users_sandbox_under_sudo(machine, monkeypatch):
     machine.start(PAT, PATS)
     machine.uid = 0
     assert machine.meets() == f"The sandbox runs as pat, so leave out sudo: {SAME}"
-    assert machine.meets("run") == f"The sandbox runs as pat, so stop it first: {DOWN}"
+    assert machine.meets("run") == f"The sandbox runs as pat, so stop it first, which loses its services: {DOWN}"
     monkeypatch.setattr(shell, "shell", lambda: shell.Shell(root=True))
     assert machine.meets().endswith(f"as that user: sudo -H -u pat {SAME}")
 
@@ -109,7 +109,7 @@ def test_each_of_two_sandboxes_can_be_stopped(machine):
     machine.start(PAT, PATS)
     for machine.uid, command in ((PAT, f"sudo {DOWN}"), (0, DOWN)):
         assert machine.meets().startswith("warning: ")
-        assert machine.meets().endswith(f"to stop it: {command}")
+        assert machine.meets().endswith(f"to delete it with its data: {command}")
 
 
 def test_what_is_not_in_the_way(machine):
@@ -179,7 +179,9 @@ def test_root_with_a_state_home_finds_the_sandbox_in_another_home(machine, monke
 
 def test_qualify_cannot_use_roots_sandbox_with_sudo_either(machine):
     machine.start(0, ROOTS)
-    assert machine.meets("qualify") == f"The sandbox runs as root, so stop it first: sudo {DOWN}"
+    assert (
+        machine.meets("qualify") == f"The sandbox runs as root, so stop it first, which loses its services: sudo {DOWN}"
+    )
 
 
 @pytest.mark.parametrize(("owner", "may_enter", "warns"), [(0, False, True), (0, True, False), (PAT, False, False)])

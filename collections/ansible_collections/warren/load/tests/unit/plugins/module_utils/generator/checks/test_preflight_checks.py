@@ -59,6 +59,7 @@ def host(name: str, kind: str = "manager", *, sha256: str = "aa", clock: float =
     process = {
         "name": name,
         "kind": "manager",
+        "pid": 4711,
         "open_files_limit": other.pop("files", 1024),
         "data_dir": "/data",
         "disk_free": other.pop("disk", 5000),
@@ -136,7 +137,8 @@ def test_a_fit_cluster() -> None:
         (
             {},
             {"hosts": [host("manager-1", files=66)]},
-            "manager-1 is limited to 66 open files, but 2 workers need about 68: restart it with a higher limit",
+            "manager-1 is limited to 66 open files, but 2 workers need about 68: raise the limit on its host, with "
+            "prlimit --pid 4711 --nofile=68.",
         ),
         (
             {},

@@ -15,7 +15,6 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import PURGE_MARK
 from ansible_collections.warren.load.plugins.module_utils.generator.checks.ledger import Ledger
 from ansible_collections.warren.load.plugins.module_utils.generator.checks.reply_checks import ReplyChecks, ReplyTally
 from ansible_collections.warren.load.plugins.module_utils.generator.engine import loop, reply_store
@@ -26,6 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.polling.conf
 from ansible_collections.warren.load.plugins.module_utils.generator.timing.calling import encoded_requests
 from ansible_collections.warren.load.plugins.module_utils.records.journal import intact
 from ansible_collections.warren.load.plugins.module_utils.records.journal_migration import migrate
+from ansible_collections.warren.load.plugins.module_utils.records.run_names import PURGE_MARK
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.generator.phases.conftest import RUN_ID
 
 NAME = f"wl-{RUN_ID}-0001"

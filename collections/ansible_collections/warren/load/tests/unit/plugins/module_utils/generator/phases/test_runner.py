@@ -47,7 +47,7 @@ def test_a_sentence_begins_large_unless_a_name_begins_it(text: str, said: str) -
         (ValueError("the cluster is late."), "The cluster is late."),
         (ValueError("warren_load_image is wrong"), "warren_load_image is wrong."),
         (SecurityError("the CA is wrong"), "The CA is wrong."),
-        (Unreachable("nothing answers at x:1", sent=False), "No manager can be reached: nothing answers at x:1; start"),
+        (Unreachable("nothing answers at x:1", sent=False), "No manager can be reached: nothing answers at x:1; check"),
         (NoLeader("nobody leads"), "The cluster has no leader: nobody leads; check"),
         (
             Unimplemented("unknown method", "UNIMPLEMENTED", "ListNodes"),

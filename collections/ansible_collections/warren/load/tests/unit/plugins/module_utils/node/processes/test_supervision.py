@@ -271,7 +271,7 @@ def test_a_port_that_must_be_free_is_taken(tmp_path: Path, host: str, kind: str)
             "p", ["sleep", "60"], str(tmp_path / "pid.json"), str(tmp_path / "log"), free_ports=[port]
         )
         owner = rf"\S+ \(process {os.getpid()}\)" if process_table.has_proc() else "another program"
-        who = f"p cannot start: {owner} listens on {port} already; stop it, or "
+        who = f"p cannot start: {owner} listens on {port} already; "
         with pytest.raises(supervision.SupervisionError, match=who + "choose other ports"):
             supervision.start(program)
         program.port_remedies = {port: "set warren_load_raft_address"}

@@ -132,7 +132,7 @@ def test_a_process_that_does_not_listen(folder):
         ),
         (
             "worker",
-            "process 4711 listens there, not the worker's process PID: stop the other process, and restart the worker.",
+            "process 4711 listens there, not the worker's process PID: free that port before",
         ),
     ],
 )
