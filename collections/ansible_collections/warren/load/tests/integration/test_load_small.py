@@ -195,8 +195,7 @@ def test_a_cluster_that_does_not_come_up(sandbox: Sandbox) -> None:
     assert run.rc == 2
     assert sandbox.processes() == {}
     sentence = (
-        f"manager-1 cannot start: {owner} listens on {address} already; stop it, or choose other ports "
-        "with warren_load_port_base."
+        f"manager-1 cannot start: {owner} listens on {address} already; choose other ports with warren_load_port_base."
     )
     assert re.fullmatch(r"\S+ \(process \d+\)" if process_table.has_proc() else "another program", owner)
     latest = (sandbox.results / "latest").resolve()

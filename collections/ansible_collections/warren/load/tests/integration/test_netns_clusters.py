@@ -182,9 +182,7 @@ def test_a_port_that_is_taken_and_a_name_for_an_address(there: Hosts, tmp_path: 
     plays("hosts-up", managers=1, workers=0)
     there.serve("manager-1")  # on 7777
     said = plays("cluster-up", code=2, warren_load_http_address="127.0.0.1:7777")
-    taken = (
-        r"manager-1 cannot start: \S+ \(process \d+\) listens on 127\.0\.0\.1:7777 already; stop it, or give it another"
-    )
+    taken = r"manager-1 cannot start: \S+ \(process \d+\) listens on 127\.0\.0\.1:7777 already; give it another"
     assert re.search(taken, " ".join(said.split()))
     said = plays("cluster-up", code=2, warren_load_node_address="manager-1.internal")
     assert "Warren needs an IP address, not a host name: set this host's warren_load_node_address" in said

@@ -297,10 +297,10 @@ def test_no_leader(plain: World) -> None:
 @pytest.mark.long
 def test_nobody_answers(sandbox: Sandbox) -> None:
     """Only an address is known."""
-    assert refused(sandbox, inventory="static", warren_load_endpoint="127.0.0.1:1") == [
-        "No manager can be reached: nothing answers at 127.0.0.1:1 (Connection refused); start the cluster, or correct "
-        "warren_load_endpoint or the managers' addresses in the inventory."
-    ]
+    (said,) = refused(sandbox, inventory="static", warren_load_endpoint="127.0.0.1:1")
+    assert said.startswith("No manager can be reached: nothing answers at 127.0.0.1:1 (Connection refused)")
+    assert "firewall" in said
+    assert "start the cluster" not in said
 
 
 @pytest.mark.long
