@@ -309,12 +309,12 @@ def test_nobody_answers(sandbox: Sandbox) -> None:
     [
         (
             {"ansible_connection": "local", "ansible_python_interpreter": sys.executable},
-            "and no manager process runs for manager-9: start it with warren cluster init, or with the playbook "
+            "No manager process runs for manager-9: start it with warren cluster init, or with the playbook "
             "cluster-up and warren_load_binary (",
         ),
         (
             {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1},
-            "and Ansible cannot log in to manager-9 either: start the machine (for a Lima VM, run limactl start "
+            "Ansible cannot log in to manager-9 either: start the machine (for a Lima VM, run limactl start "
             "manager-9), or correct its ansible_host.",
         ),
     ],
