@@ -92,6 +92,6 @@ def _provoked(document: Results, defect: str) -> Provoked:
 def _may_be_excused(row: Judgement) -> bool:
     """Return whether a known defect may excuse this miss. It never excuses one of the guide's targets.
 
-    An `invalid` miss is not Warren's fault, and a `not judged` one lacks evidence, so neither is excused.
+    It also excuses an `invalid` miss, which it would have caused on a quiet host too. A `not judged` one has no value.
     """
-    return row["verdict"] in ("fail", "inconclusive") and not causes.has_trait(row, "guide")
+    return row["verdict"] in ("fail", "inconclusive", "invalid") and not causes.has_trait(row, "guide")

@@ -231,6 +231,12 @@ def test_a_resumed_series_repeats_a_part_that_crashed_but_none_that_reached_its_
     assert green.series.without_crashed_parts() == [attempts[0], attempts[3]]
 
 
+@pytest.mark.parametrize(("replaced", "verdict"), [(60, "pass"), (61, "invalid")])
+def test_a_busy_host_does_not_spoil_a_miss_that_a_defect_excuses(green, replaced, verdict):
+    green.miss("outage", "containers-stable", "invalid", value=replaced)
+    assert green.outcome() == (verdict, [])
+
+
 @pytest.mark.parametrize(("replaced", "failed"), [(60, []), (61, ["outage"]), (3000, ["outage"])])
 def test_an_outage_excuses_two_replacements_of_each_container(green, replaced, failed):
     green.miss("outage", "containers-stable", value=replaced)
