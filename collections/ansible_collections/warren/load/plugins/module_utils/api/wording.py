@@ -4,7 +4,7 @@
 
 """Find out what an error means if a build has its own words for it, from calls whose answers are known.
 
-These calls name a record that cannot exist, so they change nothing. They are sent only after such an error.
+These calls only read, or name a record that cannot exist. They are sent only after such an error.
 """
 
 from __future__ import annotations
@@ -103,14 +103,30 @@ class Wording:
         """Return whether an error has the same cause as the lookup of a record that cannot exist."""
         method, field, key = lookup
         async with self._learning:
-            if (method, field) not in self._missing:
-                cause = await self._cause_if_missing(method, field)
-                # A manager that refuses every read, or a few in a row, teaches nothing. The filter keeps a list short.
-                only = {"node_id": str(uuid.uuid4())} if method == "GetContainer" else {}
-                if await self._error_of(_LISTS[method], **only) or cause != await self._cause_if_missing(method, field):
+            if (method, field) in self._missing:
+                return self._missing[method, field] == _cause(error, key)
+            cause, listed = await self._cause_if_missing(method, field), await self._listed(method, field)
+            # A manager that refuses every read, or a few in a row, teaches nothing.
+            if listed is None or cause != await self._cause_if_missing(method, field):
+                return False
+            # Nor does a lookup that also fails for a record that exists. Without such a control, nothing is kept.
+            for control in listed[-1:]:
+                if not await self._error_of(method, **{field: control}):
+                    self._missing[method, field] = cause
+                elif control in (await self._listed(method, field) or ()):
                     return False
-                self._missing[method, field] = cause
-        return self._missing[method, field] == _cause(error, key)
+            return cause == _cause(error, key)
+
+    async def _listed(self, method: str, field: str) -> list[str] | None:
+        """Return the keys of all records that a lookup could find, or None if the manager refuses the list."""
+        listing = _LISTS[method]
+        try:
+            reply = await self._send(listing, message(METHODS[listing].request)())
+        except (Unreachable, DeadlineExceeded):
+            raise
+        except WarrenError:
+            return None
+        return [getattr(record, field) for _descriptor, records in reply.ListFields() for record in records]
 
     async def _cause_if_missing(self, method: str, field: str) -> list[str] | None:
         absent = str(uuid.uuid4())

@@ -74,6 +74,15 @@ def test_another_error_still_counts_against_warren():
     assert outcome("CreateService", {}, CreateService=saying("bad page"), UpdateService=saying("bad page")) == refused
 
 
+@pytest.mark.parametrize(("finds_others", "kind"), [(True, errors.NotFound), (False, errors.Rejected)])
+def test_a_lookup_that_finds_nothing_that_is_listed_is_broken(finds_others, kind):
+    def lookup(request):
+        return message("GetServiceResponse")() if finds_others and request.id == "b2" else saying("nope")(request)
+
+    listed = message("ListServicesResponse")(services=[{"id": "b2"}])
+    assert outcome("GetService", {"id": "a1"}, GetService=lookup, ListServices=lambda _request: listed)[0] is kind
+
+
 def test_a_manager_that_refuses_every_read_has_lost_no_record():
     closed = saying("the store is shut")
     assert outcome("GetService", {"id": "a1"}, GetService=closed, ListServices=closed)[0] is errors.Rejected
