@@ -21,7 +21,7 @@ from ansible_collections.warren.load.tests.support.scorecards import Stored
 
 NAMES = [name for name in parts.NAMES if name not in parts.WITH_CONTAINERS]
 SECONDS = dict(zip(NAMES, (100, 110, 120, 130, 140, 300, 50), strict=True))
-WAITING = ["services", "worker-loss", "outage", "power-cut"]
+WAITING = ("services", "worker-loss", "outage", "power-cut")
 
 
 class TimedParts:
@@ -95,7 +95,7 @@ def test_a_spoiled_part_does_not_start(tmp_path, monkeypatch):
 
 @pytest.mark.parametrize(("starts", "expected"), [(1, [100, 120, 140, 160]), (3, [100, 100, 100, 120])])
 def test_a_part_starts_once_an_earlier_one_has_its_cluster(tmp_path, monkeypatch, starts, expected):
-    runner, order = TimedParts(tmp_path, monkeypatch), WAITING[::-1]
+    runner, order = TimedParts(tmp_path, monkeypatch), list(WAITING[::-1])
     runner.start_up = 20
     began = runner.run(6, order, starts)
     assert [began[name] for name in order] == expected
