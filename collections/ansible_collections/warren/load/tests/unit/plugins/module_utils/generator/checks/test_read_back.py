@@ -590,8 +590,10 @@ def test_a_refused_call_counts_even_if_other_canaries_finish(clean_up, refused, 
         calls = 0
 
         async def answer(self, manager, method, request):
-            self.calls += method == refused
-            if method == refused and self.calls in (2, 8):
+            # A refusal makes the client look up ids that cannot exist, to learn the build's words for that.
+            is_counted = method == refused and (method != "GetService" or request.id in self.services)
+            self.calls += is_counted
+            if is_counted and self.calls in (2, 8):
                 raise status(code, "no")
             return await super().answer(manager, method, request)
 
