@@ -60,7 +60,9 @@ def suspicions(
 def _shortages(miss: Miss, run: Measurements, audit: RunAudit) -> Iterator[str]:
     """If a miss is late work, yield the waits of at least half of the time that it may follow from, or else ""."""
     throughout = audit.managers.disturbance if is_starved(audit.managers.disturbed, unfinished=True) else ""
-    of_calls = run.latency.response_time.max.starved
+    # Only a percentile counts a wait that lasted throughout.
+    slow_calls = (run.latency.response_time.max, run.latency.response_time.p99)
+    of_calls = max((figure.starved for figure in slow_calls if figure.starved is not None), default=None)
     during_calls = describe_wait("a manager", of_calls) if of_calls and is_starved(of_calls, unfinished=True) else ""
     # A phase has a shortage only if it left work unfinished, so work that ran and then went missing has none.
     by_path = {

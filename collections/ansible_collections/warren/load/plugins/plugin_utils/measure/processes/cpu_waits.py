@@ -8,7 +8,8 @@ value is checked against a limit. If the key is absent, the run's average (``aud
 
 For tail latencies, only the CPU waits during the slow calls count, and only as far as they exceed the normal waits
 during fast calls. Steady starvation has no such excess, but lengthens every call: it explains a percentile up to
-three times its limit, unless the manager was idle during the slow calls.
+three times its limit, unless the manager was idle during the slow calls. If the manager got a still smaller share of
+the CPU time that it asked for, that share decides.
 """
 
 from __future__ import annotations
@@ -21,6 +22,7 @@ import typing as t
 from collections.abc import Mapping, Sequence
 
 from ....module_utils.generator.timing.methods import WRITES
+from ....module_utils.node.sampler import counters
 from ....module_utils.records.figures import Figure
 from ....module_utils.records.measurement import rows_at, text_at, texts_at, tree_at, value_at
 from ....module_utils.records.measurements.calls import SlowCall, SlowSpan
@@ -65,10 +67,11 @@ class _Context(t.TypedDict, total=False):
 class Waits:
     """A time series of how long one process waited for a CPU.
 
-    ``within`` is the uncertainty of its host's clock, in seconds.
+    ``within`` is the uncertainty of its host's clock, in seconds. ``cpu`` is the encoded counter of its CPU time.
     """
 
-    def __init__(self, series: str, within: float = 0.0) -> None:
+    def __init__(self, series: str, within: float = 0.0, cpu: str = "") -> None:
+        self._cpu = next(iter(counters.decode(cpu)), [])
         points = [point.split(":") for point in series.split() if not point.startswith("@")]
         self._times = [float(when) for when, _total in points]
         self._totals = [float(total) / 1e3 for _when, total in points]
@@ -141,7 +144,15 @@ class Waits:
             return 0.0
         during_calls = statistics.median_low(self.mean((span.start, span.end)) or 0.0 for span in spans)
         share = min(during_calls, self.mean(window) or 0.0)
-        return min(share, MAX_STEADY) if share >= MIN_STEADY else 0.0
+        if share < MIN_STEADY:
+            return 0.0
+        used = self._cpu_use(window)
+        return min(share, max(MAX_STEADY, 0.0 if used is None else share / (share + used)))
+
+    def _cpu_use(self, window: Span) -> float | None:
+        """Return the cores that the process used in a window, or None if that was not sampled."""
+        points = [point for point in self._cpu if window[0] <= point[0] <= window[1]]
+        return (points[-1][1] - points[0][1]) / (points[-1][0] - points[0][0]) if points[1:] else None
 
 
 def manager_waits(resources: Resources, uncertainties: Mapping[str, float]) -> dict[str, Waits]:
@@ -151,7 +162,8 @@ def manager_waits(resources: Resources, uncertainties: Mapping[str, float]) -> d
 
 def process_waits(rows: Sequence[ProcessRow], uncertainties: Mapping[str, float]) -> dict[str, Waits]:
     """Return each process's CPU waits, by name. Processes without a ``cpu_wait`` series are skipped."""
-    return {row.name: Waits(row.cpu_wait, uncertainties.get(row.host, 0.0)) for row in rows if row.cpu_wait}
+    sampled = (row for row in rows if row.cpu_wait)
+    return {row.name: Waits(row.cpu_wait, uncertainties.get(row.host, 0.0), row.counters.cpu) for row in sampled}
 
 
 def with_starved_fractions(measurements: Measurements, waits: Mapping[str, Waits], *, busy: bool) -> Measurements:

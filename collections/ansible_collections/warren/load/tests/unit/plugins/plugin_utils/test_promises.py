@@ -141,6 +141,16 @@ def test_a_busy_host_does_not_excuse_slow_probe_creates_beside_fast_reads(read_m
     assert row(with_starved_fractions(measurements, waits, busy=True), "service-creation", audit)["verdict"] == verdict
 
 
+@pytest.mark.parametrize(
+    ("wait", "cores", "asleep", "share"),
+    [(3.0, 0.1, "", 30 / 31), (3.0, 2.0, "", 2 / 3), (0.6, 0.01, "", 0.6), (0.4, 0.01, "", 0), (3.0, 0.1, " @13", 0)],
+)
+def test_steady_starvation_explains_as_much_as_the_manager_waited_rather_than_ran(wait, cores, asleep, share):
+    waits, cpu = (" ".join(f"{second}:{rate * second}" for second in range(61)) for rate in (1e3 * wait, cores))
+    steady = cpu_waits.Waits(waits + asleep, cpu=cpu).steady_wait_fraction((0, 60), [cpu_waits.SlowPeriod(12.6, 13.7)])
+    assert steady == pytest.approx(share)
+
+
 @pytest.mark.parametrize(("asleep", "excused"), [("", True), (" @12.4 @14.4", True), (" @13.4", False)])
 def test_the_backlog_after_a_stop_does_not_excuse_the_stop(asleep, excused):
     """The kernel books a wait when it ends, so a stop and starvation differ only in the state of the threads."""

@@ -44,6 +44,14 @@ def test_a_timed_call_that_timed_out_is_excused_only_if_answered_calls_were_slow
     assert verdict("calls-answered", {"latency": latency}) == expected
 
 
+@pytest.mark.parametrize(("steady", "expected"), [(0.0, "fail"), (0.667, "invalid")])
+def test_a_wait_that_lasted_throughout_excuses_timeouts(steady, expected):
+    latency = {"calls": 100, "ok": 95, "withheld": 0, "errors": {TIMEOUT: 5}, "timeouts": {TIMEOUT: 5}}
+    slowest = {"value": 9000, "unit": "ms", "starved": 0.0}
+    latency["response_time"] = {"max": slowest, "p99": slowest | {"starved": steady}}
+    assert verdict("calls-answered", {"latency": latency}) == expected
+
+
 @pytest.mark.parametrize(
     ("slowest", "error", "audit", "expected"),
     [

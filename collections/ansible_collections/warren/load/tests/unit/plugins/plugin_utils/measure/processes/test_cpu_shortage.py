@@ -222,7 +222,6 @@ def test_steady_starvation_excuses_a_bounded_p99_but_no_idle_stall(times_limit, 
 
 
 def test_steady_starvation_does_not_excuse_the_slowest_call():
-    """Its fraction decides whether a timeout is excused."""
     assert slow_calls(10_000, 1500)["response_time"]["max"]["starved"] == 0
 
 
