@@ -98,9 +98,11 @@ def _exceptions(miss: Miss, run: Measurements) -> Fact:
         "update-finished": run.rolling_update.ended_outdated,
         "containers-running": run.await_.stray or cannot_start,
     }
+    # A heartbeat that was sent before a kill can be committed after the replacement, and lists the container again.
+    has_surplus = surplus(run) > (run.kill_containers.killed or 0)
     return holding(
         {
-            Fact.WRONG_RESULT: is_wrong.get(miss.name) or (miss.is_among(_EFFECTS) and surplus(run)),
+            Fact.WRONG_RESULT: is_wrong.get(miss.name) or (miss.is_among(_EFFECTS) and has_surplus),
             Fact.NO_PROGRESS: is_unplaced or run.await_.ignored_reports,
         }
     )

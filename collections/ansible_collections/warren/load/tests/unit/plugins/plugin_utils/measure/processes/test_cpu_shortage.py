@@ -232,6 +232,13 @@ def test_a_busy_host_excuses_replacements_but_no_surplus(ended, verdict):
     assert found["containers-stable"]["verdict"] == verdict
 
 
+@pytest.mark.parametrize(("extra", "verdict"), [(3, "invalid"), (4, "fail")])
+def test_late_heartbeats_can_bring_back_only_the_containers_that_were_killed(extra, verdict):
+    changes = {"containers_changed": extra, "containers_extra": extra, "containers_ended": 0}
+    measured = {"await": STUCK, "invariants": changes, "kill_containers": {"killed": 3}}
+    assert judged(measured, {"managers": [process("one", 100, 200)]})["containers-stable"]["verdict"] == verdict
+
+
 def test_a_busy_host_does_not_excuse_containers_on_a_node_that_never_existed():
     found = judged({"await": STUCK | {"stray": 150}}, {"managers": [process("one", 100, 200)]})
     assert found["containers-running"]["verdict"] == "fail"
