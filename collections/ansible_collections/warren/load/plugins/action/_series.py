@@ -144,6 +144,10 @@ class ActionModule(ControllerAction):
         setup = self._derive_setup(cluster, programs, task_vars)
         variables |= setup.manager_limit
         obstacles = _choose_method(series, cluster, given, setup, has_leftovers=has_leftovers)
+        on_hosts_containerd = (
+            {} if series.method == SIDE_BY_SIDE else request.containerd_override(programs.values(), cluster)
+        )
+        variables |= on_hosts_containerd
         _check_threshold(
             given.threshold, series, playbook, cluster, (task_vars | variables, self._templar, self._loader)
         )
@@ -153,6 +157,8 @@ class ActionModule(ControllerAction):
             display.say(line)
         if setup.manager_limit:
             display.say("both programs get 1 manager, because one of them is assumed not to run with more")
+        if on_hosts_containerd:
+            display.say("both programs get the host's containerd, because only one of them embeds its own")
         if self._task.check_mode:
             return {"changed": False, "green": True}
 

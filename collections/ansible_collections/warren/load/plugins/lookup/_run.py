@@ -79,6 +79,7 @@ VALUES: dict[str, Callable[[Run], object]] = {
     "workers_to_start": worker_hosts.to_start,
     "worker_failed_to_start": worker_hosts.needs_stop,
     "archive_stamp": worker_hosts.archive_stamp,
+    "embedded_containerd": survey.embedded_containerd,
     "simulator_checksum": worker_hosts.simulator_checksum,
     "sandbox_hosts": sandbox_hosts.to_add,
     "sandbox_hosts_unused": sandbox_hosts.are_unused,

@@ -42,6 +42,9 @@ options:
   _try:
     description: Start and remove one container of this image.
     type: str
+  _config:
+    description: With O(_try), the configuration for the host's containerd, if that must be started for it.
+    type: path
   _strays:
     description: Also remove the stopped containers of its C(images), except those in C(before).
     type: dict

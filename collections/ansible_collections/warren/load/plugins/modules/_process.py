@@ -136,6 +136,10 @@ options:
     description: Whether any sign of life will do, because a later task checks readiness.
     type: bool
     default: false
+  _embedded_containerd:
+    description: The version of containerd in the node's build, which the node is to use if its host allows that.
+    type: str
+    default: ""
   _failure:
     description: With V(stopped), fail afterwards with this text and the end of O(log_file).
     type: str
@@ -174,12 +178,21 @@ options:
 EXAMPLES = "\n# Internal.\n"
 
 import base64
+import os
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.node import symptoms
-from ..module_utils.node.processes import identity, start_crash, start_trials, supervision, watched_stop
+from ..module_utils.node.processes import (
+    embedded,
+    embedded_runtime,
+    identity,
+    start_crash,
+    start_trials,
+    supervision,
+    watched_stop,
+)
 from ..module_utils.node.state import state_folder
 from ..module_utils.records.measurements.endings import WatchedStop
 from ..module_utils.records.measurements.start import StartCrashRow
@@ -214,6 +227,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "stop_timeout": {"type": "float", "default": 10},
     "_before": {"type": "list", "elements": "str", "default": []},
     "_confirmed_later": {"type": "bool", "default": False},
+    "_embedded_containerd": {"type": "str", "default": ""},
     "_failure": {"type": "str"},
     "_isolation": {"type": "str", "choices": ["none", "sandbox", "manager", "worker"], "default": "none"},
     "_peers": {"type": "list", "elements": "str", "default": []},
@@ -257,6 +271,7 @@ class _Params(t.TypedDict):
     stop_timeout: float
     _before: list[str]
     _confirmed_later: bool
+    _embedded_containerd: str
     _failure: str | None
     _isolation: str
     _peers: list[str]
@@ -279,6 +294,8 @@ class _Result(t.TypedDict, total=False):
     ready_seconds: float
     _crash: StartCrashRow
     _log_tail: list[str]
+    _can_embed: bool  # whether a node could run containers on its embedded containerd here
+    _missing: list[str]  # the programs that the host lacks for that
     _unclean: dict[str, WatchedStop]  # by run id, since a registered result outlives its run
 
 
@@ -339,6 +356,8 @@ def start(params: _Params, check_mode: bool, start_counts: start_crash.StartAtte
     if record is not None:
         program.labels |= {name: record.labels[name] for name in params["kept_labels"] if name in record.labels}
         result["stopped"], result["killed"] = supervision.stop(program.pid_file, params["stop_timeout"])
+    if params["_embedded_containerd"] and embedded.EXTERNAL_FLAG in program.argv:
+        _use_embedded_containerd(program, params["_embedded_containerd"])
     retries = params["_panic_retries"]
     if params["_provoke_panic"]:
         start_trials.run(program, retries, start_counts)
@@ -348,6 +367,19 @@ def start(params: _Params, check_mode: bool, start_counts: start_crash.StartAtte
     if not (program.confirmed_later and seconds > program.ready_timeout):  # otherwise the ready time is unknown
         result["ready_seconds"] = round(seconds, 3)
     return {**result, "changed": True, "started": True, "pid": record.pid, "labels": record.labels}
+
+
+def _use_embedded_containerd(program: supervision.SupervisedProgram, version: str) -> None:
+    """Change a node's command so that it starts its own containerd, or record in its labels why it cannot."""
+    runs_containers = "--manager-only" not in program.argv and "join" not in program.argv
+    if obstacle := embedded_runtime.obstacle(
+        version, os.path.dirname(program.pid_file), runs_containers=runs_containers
+    ):
+        program.labels[embedded.OBSTACLE_LABEL] = obstacle
+        return
+    program.labels[embedded.LABEL] = "yes"
+    program.compared_argv = program.compared_argv or program.argv
+    program.argv = [word for word in program.argv if word != embedded.EXTERNAL_FLAG]
 
 
 def stop(params: _Params, check_mode: bool) -> _Result:
@@ -403,6 +435,9 @@ def query(params: _Params) -> _Result:
     details: _Result = {"pid": record.pid, "labels": record.labels} if record else {}
     if crash := _find_crash(params):
         details["_crash"] = crash
+    if version := params["_embedded_containerd"]:
+        obstacle = embedded_runtime.obstacle(version, os.path.dirname(params["pid_file"]), runs_containers=True)
+        details |= {"_can_embed": not obstacle, "_missing": embedded.missing_programs()}
     if params["log_file"]:
         details["_log_tail"] = supervision.log_tail(params["log_file"])
     return {"changed": False, "started": False, "stopped": False, "killed": False, "running": bool(record), **details}

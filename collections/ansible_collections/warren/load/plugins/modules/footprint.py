@@ -34,7 +34,7 @@ EXAMPLES = r"""
 RETURN = r"""
 rows:
   description:
-    - One row for each running process, with C(name), C(kind), C(pid) and C(start).
+    - One row for each running process and its embedded containerd, with C(name), C(kind), C(pid) and C(start).
     - C(rss), C(private), C(heap), C(database), C(database_file), C(raft_log), C(raft_log_file) and C(log) are sizes in
       bytes. C(private) is the memory that is not backed by a file, and C(heap) is the live heap after a garbage
       collection. C(database) is the size of the used pages of C(warren.db).

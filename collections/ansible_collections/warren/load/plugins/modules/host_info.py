@@ -211,6 +211,7 @@ def _describe(target: Target, pid: int, program: ProgramFacts | None) -> Process
     data_dir = warren_nodes.data_dir(pid)
     record = identity.running_record(target.pid_file) if target.pid_file else None
     by_address = target.kind == "worker" and record is None and bool(target.api_addresses)
+    containerd_socket = runtimes.containerd_socket_of(pid)
     facts: ProcessFacts = {
         "name": target.name,
         "kind": target.kind,
@@ -221,7 +222,8 @@ def _describe(target: Target, pid: int, program: ProgramFacts | None) -> Process
         "program": program,
         "labels": record.labels if record and (record.pid == pid or warren_nodes.behind(record.pid) == pid) else {},
         "node_id": warren_nodes.command(pid).node_id,
-        "containerd": runtimes.containerd_socket_of(pid),
+        "containerd": containerd_socket,
+        "_containerd_kind": runtimes.kind_of(pid, containerd_socket),
         "api_addresses": target.api_addresses,
         "only_port_fits": by_address and not warren_nodes.connects_to(pid, target.api_addresses or ()),
     }
@@ -282,7 +284,9 @@ def main() -> None:
     node_pid = node_pids[0] if node_pids and params["kind"] != "generator" else None
     facts, unavailable = host.gather_facts(params["path"], params["name"], node_pid)
     has_node = params["_cluster"] and any(process["kind"] != "other" for process in [*params["processes"], *processes])
-    sockets = runtimes.survey({process["pid"]: process["containerd"] for process in processes}) if has_node else None
+    ended = [raw["pid_file"] or "" for raw in params["processes"] if raw["name"] in absent]
+    by_pid = {process["pid"]: process["containerd"] for process in processes}
+    sockets = runtimes.survey(by_pid, ended) if has_node else None
     containerd_socket = next((process["containerd"] for process in processes if process["containerd"]), "")
     report = {
         "host": {"name": params["name"], "kind": params["kind"], **facts},

@@ -138,6 +138,10 @@ options:
     type: dict
     default: {}
     version_added: 0.6.0
+  _for_trends:
+    description: Private to the collection. Whether a new node must free the memory of unpacking its containerd.
+    type: bool
+    default: false
   _read_only:
     description: Private to the collection. Whether to leave out the test of the disk that holds a manager's data.
     type: bool
@@ -239,6 +243,8 @@ rows:
       if unknown. C(stolen) is the hypervisor's steal time in the same unit. C(cpu_wait) is a time series of
       C(disturbed) and C(stolen).
     - A process with O(processes[].stats_file) also has C(cpu_wait).
+    - A node's embedded containerd has a row of the kind C(containerd). There, C(node) names the node, and
+      C(node_rss_peak) is the peak of the sum of both. An exit together with the node is not counted.
     - Workers also have C(containers), which is null if no container ran. In C(containers), C(count) and C(count_peak)
       are the number of containers and its peak. C(memory_peak) is the peak memory of the containers' processes, and
       C(shims_peak) is that of containerd's shims, both in MB. Shared pages are counted once.

@@ -59,7 +59,7 @@ class Fact(enum.Flag):
     LACK_OF_RESOURCE = enum.auto()  # of space, files, memory or the right time
     SYSTEM_ERROR = enum.auto()  # in the words of the kernel, the loader or the flag parser
     ADDRESS_ERROR = enum.auto()
-    CONTAINERD_ERROR = enum.auto()  # of a node that runs containers
+    CONTAINERD_ERROR = enum.auto()  # of a node that runs containers on its host's containerd
     # Its circumstances.
     OVERLOADED = enum.auto()
     TRIAL_PASSED = enum.auto()  # its host ran a container without Warren

@@ -157,7 +157,8 @@ def nodes_of(name: str, measurements: Measurements) -> frozenset[str]:
     if name != "process-stability":
         return frozenset()
     resources = measurements.resources
-    return frozenset(resources.crashed_nodes or (row.name for row in resources.nodes if row.ended or row.restarts))
+    exited = (row.node or row.name for row in resources.of_build if row.ended or row.restarts)
+    return frozenset(resources.crashed_nodes or exited)
 
 
 def outage_was_imposed(case: CauseCase) -> bool:

@@ -8,6 +8,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TypedDict
 
+# Which containerd a node has. It has none if it was started plainly, runs no containers, and has no such child.
+EMBEDDED, EXTERNAL, NO_CONTAINERD = "embedded", "external", "none"
+
 
 class HostFacts(TypedDict, total=False):
     """Facts about a host. Sizes are in MB. The host_info module adds ``name``, ``kind`` and ``clock_offset``."""
@@ -72,6 +75,7 @@ class ProcessFacts(_WithMembership):
     labels: dict[str, str]
     node_id: str
     containerd: str
+    _containerd_kind: str  # EMBEDDED, EXTERNAL or NO_CONTAINERD
     api_addresses: list[str] | None
     only_port_fits: bool  # of a worker that may belong to another cluster
 
@@ -81,7 +85,8 @@ class Runtimes(TypedDict):
 
     foreign: list[str]  # those that another Warren uses
     default: str  # the tested node's, or the likeliest one if that node has ended
-    usable: bool  # whether the login user can run ctr on the default
+    usable: bool  # whether the login user has ctr, and may use it on the default
+    answers: bool  # whether the default accepts a connection
 
 
 class HostReport(TypedDict, total=False):

@@ -55,6 +55,7 @@ class Watch(Record):
     lives: Sequence[Life] = ABSENT
     unreadable: Sequence[Unreadable] = ABSENT
     image_at_hand: Flag = ABSENT
+    ended_with_node: bool = ABSENT  # whether an embedded containerd went down with its node, which is no outage
 
 
 class StartError(Record):
@@ -118,6 +119,7 @@ class Removal(HostReply):
     orphans: Mapping[str, str] = ABSENT  # the state of each container that Warren does not know
     orphans_left: Whole = ABSENT
     silent: str = ABSENT  # why containerd does not answer
+    _remedy: str = ABSENT  # for that
     unreadable: Sequence[Unreadable] = ABSENT
     _running_at: Mapping[str, float] = ABSENT  # for each container that Warren left running, a time before its removal
 

@@ -20,7 +20,8 @@ from ..phases.create import RATE_CAP
 from ..report.wording import host_text
 from ..results.model import Results, names_in_setting
 
-_VERSION = "warren.load"
+_VERSION, _CONTAINERD = "warren.load", "containerd"
+UNLIKE_CONTAINERDS = "Only one of the builds runs an embedded containerd: set warren_load_external_containerd=true."
 # Each entry is (condition name, controlling setting, recorded value).
 _RECORDED: tuple[tuple[str, str, t.Callable[[Results], object]], ...] = (
     ("scenario", "", lambda document: document["run"].get("scenario")),
@@ -30,6 +31,7 @@ _RECORDED: tuple[tuple[str, str, t.Callable[[Results], object]], ...] = (
     ("image", "image", lambda document: document["run"].get("image")),
     ("services file", "services_file", lambda document: document["measurements"].create.workload),
     ("dialect", "dialect", lambda document: document["run"].get("dialect")),
+    (_CONTAINERD, "external_containerd", lambda document: document["environment"].get("containerd")),
     ("number of ready workers", "", lambda document: document["environment"].get("workers_ready")),
     ("number of hollow workers", "workers", lambda document: document["environment"].get("hollow_workers")),
     ("simulator's cost model", "costs", lambda document: document["environment"].get("costs")),
@@ -99,10 +101,11 @@ def differences(base: Results, new: Results) -> list[str]:
 
 
 def changed_settings_error(documents: t.Sequence[Results]) -> str:
-    """Return an error message if the runs of a series differ in their settings or input files, else ""."""
+    """Return an error message if the runs of a series differ in their settings, input files or containerd, else ""."""
     if any(any(_setting_differences(documents[0], other, {_MANAGERS})) for other in documents[1:]):
         return "A setting or an input file changed between the runs: start a new series."
-    return ""
+    containerds = {document["environment"].get("containerd") for document in documents} - {None}
+    return UNLIKE_CONTAINERDS if len(containerds) > 1 else ""
 
 
 def hollow_worker_notes(documents: t.Sequence[Results]) -> list[str]:

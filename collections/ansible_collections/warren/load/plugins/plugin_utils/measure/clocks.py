@@ -27,6 +27,7 @@ TIME_PATHS = (
     "sampler.began",
     "sampler.ended",
     "rows.*.rss_peak_at",
+    "rows.*.unpacked_at",
     "rows.*.cpu_share_peak_at",
     "rows.*.goroutines_peak_at",
     "rows.*.cpu_wait",

@@ -30,6 +30,7 @@ from ...module_utils.node.sampler import counters
 from ...module_utils.records import limits
 from ...module_utils.records.figures import Figure
 from ...module_utils.records.measurements.capacity import CapacityResult, Growth, SizeFailure, SizeRow
+from ...module_utils.records.measurements.processes import ProcessRow
 from ...module_utils.records.measurements.resources import Resources
 from ...module_utils.records.measurements.tree import Measurements
 from ...module_utils.stats.growth import MIN_SIZES, is_telling
@@ -55,6 +56,8 @@ NAMES = {
     "latency_p50": "median latency",
     "scheduler_time": "scheduler time",
     "memory": "manager memory",
+    "manager_node_memory": "a manager with its containerd",
+    "worker_node_memory": "a worker with its containerd",
     "cpu": "manager CPU",
 }
 COLUMNS = ("p50 ms", "p99 ms", "Sched. s", "MB", "CPU %")
@@ -78,7 +81,12 @@ def _section(document: Results) -> Iterator[Entry]:
     predicted = search.prediction
     if predicted.size is not None:
         kind = "extrapolated" if predicted.extrapolated else "interpolated"
-        figures = {"memory": predicted.memory, "cpu": predicted.cpu}
+        figures = {
+            "memory": predicted.memory,
+            "manager_node_memory": predicted.manager_node_memory,
+            "worker_node_memory": predicted.worker_node_memory,
+            "cpu": predicted.cpu,
+        }
         estimates = (
             "; ".join(_estimate_texts(figures))
             or f"unknown, because these figures were measured at fewer than {MIN_SIZES} of the sizes that held"
@@ -298,13 +306,13 @@ def add_sampler_readings(
         failures = [_reattribute_failure(failure, wait_share) for failure in row.failures]
         has_late_heartbeats = any(failure.cause == "heartbeats" and failure.of == WARREN for failure in failures)
         if row.memory is None:
-            readings = _readings_within((manager.counters.rss for manager in managers), window)
-            row.memory = _highest(value / MEGABYTE for points in readings for _at, value in points)
+            row.memory = _peak_memory(managers, window)
             if search.memory_limit and row.memory and row.memory >= search.memory_limit:
                 text = (
                     f"Manager memory was {quantity(row.memory, 'MB')} (limit < {quantity(search.memory_limit, 'MB')})"
                 )
                 failures.append(SizeFailure(cause="memory", of=WARREN, evidence=text))
+        _add_node_memory(row, resources)
         if row.cpu is None:
             row.cpu = _highest(
                 100 * rate for rate in _rates_within((manager.counters.cpu for manager in managers), window)
@@ -327,6 +335,16 @@ def add_sampler_readings(
         if usage.worker_rss_max:
             changed.resources.worker_rss_max = usage.worker_rss_max | note
     return changed
+
+
+def _add_node_memory(row: SizeRow, resources: Resources) -> None:
+    window = row.started, row.ended
+    if memory := _node_memory(resources.managers, resources, window):
+        row.manager_node_memory = memory
+    if memory := _node_memory(resources.workers, resources, window):
+        row.worker_node_memory = memory
+    if any(row.started < (node.unpacked_at or 0.0) for node in resources.nodes):
+        row.unpacking = True
 
 
 def _highest(values: Iterable[float]) -> float | None:
@@ -354,9 +372,21 @@ def _failed_heartbeats(resources: Resources, window: tuple[float, float]) -> lis
 
 def _rates_within(encoded: Iterable[str], window: tuple[float, float]) -> Iterator[float]:
     """Yield how much each of some counters rose per second in ``window``."""
-    for points in _readings_within(encoded, window):
-        if points[-1][0] > points[0][0]:
-            yield (points[-1][1] - points[0][1]) / (points[-1][0] - points[0][0])
+    return (rate for points in counters.within(encoded, window) if (rate := counters.rate(points)) is not None)
+
+
+def _peak_memory(rows: Iterable[ProcessRow], window: tuple[float, float]) -> float | None:
+    readings = counters.within((row.counters.rss for row in rows), window)
+    return _highest(value / MEGABYTE for points in readings for _at, value in points)
+
+
+def _node_memory(nodes: Iterable[ProcessRow], resources: Resources, window: tuple[float, float]) -> float | None:
+    """Return the largest sum of the peaks of a node and of its embedded containerd."""
+    by_node = {row.node: row for row in resources.containerds}
+    pairs = (
+        [_peak_memory([row], window) for row in (node, by_node[node.name])] for node in nodes if node.name in by_node
+    )
+    return _highest(own + containerd for own, containerd in pairs if own and containerd)
 
 
 def _reattribute_failure(failure: SizeFailure, wait_share: float) -> SizeFailure:
@@ -368,15 +398,6 @@ def _reattribute_failure(failure: SizeFailure, wait_share: float) -> SizeFailure
         return failure
     evidence = f"{failure.evidence}, while hollow workers waited {min(1.0, wait_share):.0%} of the time for a CPU"
     return SizeFailure(cause=failure.cause, of=HOLLOW, evidence=evidence)
-
-
-def _readings_within(encoded: Iterable[str], window: tuple[float, float]) -> Iterator[list[tuple[float, float]]]:
-    """Yield the (time, value) readings of each of some counters between the two times in ``window``."""
-    start, end = window
-    for text in encoded:
-        for series in counters.decode(text):
-            if points := [point for point in series if start <= point[0] <= end]:
-                yield points
 
 
 def outcome_text(row: SizeRow) -> str:

@@ -210,6 +210,6 @@ class Faults(FaultPhase[FaultStepResult]):
             run.steps, run.records, run.seen.hosts, run.seen.generator, run.seen.fault_target, resources.nodes
         )
         if resources.ended:
-            crash_count = sum(any(fault_exits.own_exits(row, measured)) for row in resources.nodes)
+            crash_count = sum(any(fault_exits.own_exits(row, measured)) for row in resources.of_build)
             measured.resources = resources | Resources(crashed=resources.ended | Figure(value=crash_count))
         return measured

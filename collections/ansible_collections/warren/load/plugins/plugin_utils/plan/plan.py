@@ -53,6 +53,8 @@ class Plan:
     given_notes: Sequence[str]
     build: str = ""
     real_workers: int = 0  # how many of the workers are real, if the others are hollow
+    hybrid_nodes: int = 0  # each counts as a manager and as a worker
+    containerd: str = ""
 
     @property
     def _run(self) -> RunOptions:
@@ -75,6 +77,7 @@ class Plan:
             "seconds": {name: [round(end, 1) for end in span] for name, span in self.durations().items()},
             "samples": self.samples,
             "notes": [str(note) for note in self.notes],
+            "warnings": self.warnings,
         }
 
     def durations(self) -> dict[str, Span]:
@@ -201,13 +204,23 @@ class Plan:
         """Return the lines of the plan as (label, text), in the order in which they are shown."""
         return [(fact.label, ": ".join(filter(None, (fact.text, fact.details)))) for fact in self.lines(data)]
 
+    def _describe_nodes(self) -> str:
+        marks, hybrids = self._run["marks"], self.hybrid_nodes
+        hollow = self.workers - self.real_workers if "hollow" in marks else 0
+        counts = {
+            "hybrid node": hybrids,
+            "manager": self.managers - hybrids,
+            "real worker" if hollow else "worker": max(0, self.workers - hollow - hybrids),
+            "hollow worker": hollow,
+        }
+        texts = [pluralize(count, kind) for kind, count in counts.items() if count]
+        if "simulator" in marks:
+            texts[0] += " (simulator)"
+        return ", ".join(texts if self.workers else [*texts, "0 workers"])
+
     def lines(self, data: PlanData) -> list[PlanFact]:
         run, seconds = self._run, data["seconds"]
         name = f"{run['name']}: " if run["name"] else ""
-        managers = pluralize(self.managers, "manager") + (" (simulator)" if "simulator" in run["marks"] else "")
-        workers = pluralize(self.workers - self.real_workers, "hollow worker" if "hollow" in run["marks"] else "worker")
-        if self.real_workers:
-            workers = f"{pluralize(self.real_workers, 'real worker')}, {workers}"
         parts = ", ".join(f"{name} {span_text(span)}" for name, span in seconds.items() if name != "total")
         timers = {
             "scheduler": SCHEDULER_TICK,
@@ -218,8 +231,9 @@ class Plan:
         periods = (f"{timer} {number(period / timing.speed_up(run))} s" for timer, period in timers.items())
         needs_template = "{needed} of {available} MB for containers on {0}"
         facts = [
-            PlanFact("Cluster", f"{name}{managers}, {workers}"),
+            PlanFact("Cluster", f"{name}{self._describe_nodes()}"),
             PlanFact("Build", "" if "simulator" in run["marks"] else self.build),
+            PlanFact("Containerd", self.containerd),
             PlanFact("Steps", _format_step_order(self.schedule)),
             PlanFact("Image", "" if run["kinds_shown"] else run["image"]),
             *self._step_lines,

@@ -82,6 +82,17 @@ class Schedule:
         return sorted({key for phase_keys in keys.values() for key in phase_keys} - produced_keys)
 
     @property
+    def steady_seconds(self) -> float:
+        """For how long, at least, the load is steady at its end."""
+        seconds = 0.0
+        for step in reversed(self.steps):
+            if phase_of(step).changes_load or "fault" in step:
+                return 0.0 if step["phase"] in ("create", "settle") else seconds
+            if step["phase"] in ("hold", "latency") and not step["beside"]:
+                seconds += (phase_of(step).estimate(self.options(step)) or (0.0,))[0]
+        return 0.0
+
+    @property
     def has_writes_at_risk(self) -> bool:
         return any(puts_writes_at_risk(self.options(step)) for step in self.steps if "fault" in step)
 

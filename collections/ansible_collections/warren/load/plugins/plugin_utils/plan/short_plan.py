@@ -15,6 +15,7 @@ MIN_PLAN_LINES = 5  # minimum number of lines that describe the run, however man
 LABELS_BY_PRIORITY = (
     "Cluster",
     "Build",
+    "Containerd",
     "Duration",
     "Steps",
     "Fault",

@@ -15,7 +15,7 @@ from collections.abc import Iterator, Sequence
 from ...module_utils.api import known_defects as known
 from ...module_utils.api.timers import METRICS_TICK, SCHEDULER_TICK
 from ...module_utils.generator.phases.await_containers import DECODE_SECONDS
-from ..explain.findings.evidence import BUSY, Finding
+from ..explain.findings.evidence import BUSY, PLAN, Finding
 from ..report.content import is_quoted, run_warnings
 from ..report.model import Problem
 from ..results.model import Results
@@ -23,7 +23,17 @@ from .part_results import PartResult
 
 # The beginnings of the ids of the findings about the generator, the samplers and the hollow workers.
 _ABOUT_THE_TEST = (
-    *("given", "shared-host", "sampler-cost", "polling", "send-lag", "host-floor", "less-offered", "latency-rate"),
+    *(
+        "given",
+        PLAN,
+        "shared-host",
+        "sampler-cost",
+        "polling",
+        "send-lag",
+        "host-floor",
+        "less-offered",
+        "latency-rate",
+    ),
     *("closed-loop", "measuring-was-the-load", "impossible-times", "worker-limit-"),
     "resources-unavailable",
 )

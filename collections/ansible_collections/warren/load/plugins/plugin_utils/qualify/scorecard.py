@@ -134,6 +134,9 @@ def _caveats(plan: Qualification, parts: Sequence[PartResult]) -> Iterator[str]:
     if any(reservation("pass", audit) for audit in load_audits):
         yield "The generator was delayed, so the latencies may be overstated."
     marks = {mark for part in parts if part.run for mark in part.run.document["run"]["marks"]}
+    environments = [part.run.document["environment"] for part in parts if part.run]
+    if containerds := sorted(set(filter(None, map(wording.containerd_text, environments)))):
+        yield f"Containerd: {'; '.join(containerds)}."
     if "simulator" in marks:
         yield wording.MARK_SENTENCES["simulator"]
     elif "hollow" in marks and (
@@ -241,6 +244,11 @@ def _sections(
         for part in parts
         for miss, defect in (part.run.misses if part.run else ())
     ]
+    planned = [
+        Note(f"The plan of {part.name} warned: {text}")
+        for part in parts
+        for text in (wording.plan_warnings(part.run.document) if part.run else ())
+    ]
     tables = {
         ("targets", "The guide's targets"): Table(
             ("", "Result", "Value", "Limit", "Level"), targets, labeled=True, numeric=(2,)
@@ -257,7 +265,7 @@ def _sections(
             "parts",
             "Parts",
             tables=[Table(("", "Verdict", "Time"), runs, labeled=True, numeric=(2,))],
-            items=excused,
+            items=[*excused, *planned],
             footnote=footnote,
             folded=True,
         ),

@@ -17,7 +17,7 @@ from ...module_utils.judge.model import Judgement
 from ...module_utils.records.measurements.calls import SlowCall
 from ...module_utils.text.units import pluralize, quantity
 from ..display.blocks import Fact, Table
-from ..explain.findings.evidence import BUSY, CLEANUP, MAX_HOSTS_NAMED, NOTICE, PROFILES, REAL_WORKERS, Finding
+from ..explain.findings.evidence import BUSY, CLEANUP, MAX_HOSTS_NAMED, NOTICE, PLAN, PROFILES, REAL_WORKERS, Finding
 from ..measure.containers.anatomy import MEANING
 from ..phases import capacity, standalone_phase
 from ..results import node_logs
@@ -151,7 +151,7 @@ def _findings(document: Results) -> t.Iterator[Finding]:
             finding.offer == CLEANUP
             or counts[kind] < MAX_HOSTS_NAMED
             or totals[kind] == MAX_HOSTS_NAMED
-            or finding.id == "given"
+            or finding.id in ("given", PLAN)
         ):
             yield finding
         elif counts[kind] == MAX_HOSTS_NAMED:

@@ -38,7 +38,7 @@ from .banner import problem_lines
 from .banner import render as render_lines
 from .content import run_problems
 from .model import CaseState, JUnitCase, Problem, Suite
-from .wording import audit_text, limit_sign, sentence, why_skipped
+from .wording import audit_text, containerd_text, limit_sign, manager_shortfall, sentence, why_skipped
 
 try:
     from junit_xml import TestCase, TestSuite
@@ -233,6 +233,11 @@ def document_cases(document: Results, folder: str = "") -> list[JUnitCase]:
 def report_output(document: Results, folder: str) -> str:
     """Return the output text of the JUnit test case "report": the verdict, the findings and the results folder."""
     lines = [document["judgement"]["summary"], f"Generator: {audit_text(document)}"]
+    facts = {
+        "Managers": manager_shortfall(document["environment"]),
+        "Containerd": containerd_text(document["environment"]),
+    }
+    lines += [f"{name}: {text}" for name, text in facts.items() if text]
     lines += [finding["sentence"] for finding in document["findings"]]
     return "\n".join([*lines, f"Results: {_in_project(folder)}"] if folder else lines)
 

@@ -31,7 +31,7 @@ from ..phases.await_containers import is_scheduler_test
 from ..profiles.profile_lines import cost, pages_text, summary
 from ..results.model import Results, program_of
 from . import known_defects, nodes
-from .wording import audit_text, build_text, objective_caveats, seconds_text
+from .wording import audit_text, build_text, containerd_text, objective_caveats, seconds_text
 
 # The metrics that are shown for a built-in step. A custom step shows all of its metrics.
 STEP_FIGURES = ("created", "running", "deleted", "duration")
@@ -93,6 +93,10 @@ def _configuration(document: Results) -> Iterator[Entry]:
         yield main_fact("Scenario", run["scenario"])
     if "simulator" not in run["marks"]:
         yield main_fact("Build", build_text(program_of(document)))
+    if containerd := containerd_text(document["environment"]):
+        yield main_fact("Containerd", containerd)
+    if hybrids := document["environment"].get("hybrid_nodes"):
+        yield main_fact("Hybrid Nodes", f"{hybrids}, whose worker counts as part of its manager")
     if standalone_phase(document):
         return
     yield main_fact("Scale", run.get("scale", "custom"))
@@ -310,9 +314,13 @@ def _steps(document: Results) -> Iterator[Entry]:
 
 
 def _process_costs(document: Results) -> Iterator[Entry]:
-    """Yield a line with the cost of the manager that used the most CPU, and one for the worker that did."""
+    """Yield a line with the cost of the manager that used the most CPU, and likewise for the other kinds of process."""
     lines, resources = [], document["measurements"].resources
-    for kind, rows in (("Manager", resources.managers), ("Worker", resources.workers)):
+    for kind, rows in (
+        ("Manager", resources.managers),
+        ("Worker", resources.workers),
+        ("Containerd", resources.containerds),
+    ):
         row = max(rows, key=lambda row: row.cpu_share.value or 0.0, default=ProcessRow())
         log_kb = row.log.size.value or 0.0
         costs = (
@@ -334,7 +342,11 @@ def _memory(document: Results) -> Iterator[Entry]:
     simulated = "simulator" in document["run"]["marks"]
     peaks = list(_peak_memory("Manager", resources.manager_rss_max, resources.managers, simulated=simulated))
     peaks += _peak_memory("Worker", resources.worker_rss_max, resources.workers)
+    peaks += _peak_memory("Containerd", resources.containerd_rss_max, resources.containerds)
     yield from peaks
+    if sums := [row for row in resources.containerds if row.node_rss_peak]:
+        row = max(sums, key=lambda row: row.node_rss_peak.value or 0.0)
+        yield main_fact("Node with its Containerd", f"{row.node_rss_peak.value:.0f}MB ({row.node})")
     container_mb = resources.container_memory.value
     if container_mb is not None:
         count = resources.container_memory.n

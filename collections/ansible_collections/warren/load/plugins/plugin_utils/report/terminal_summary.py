@@ -11,7 +11,7 @@ from pathlib import PurePath
 from ...module_utils.judge.cause_table import SLOW_HARDWARE
 from ...module_utils.text.units import pluralize
 from ..display.columns import WIDTH, Line, clean, pad, width, with_command, wrap
-from ..explain.findings.evidence import BUSY, CLEANUP, NOTICE
+from ..explain.findings.evidence import BUSY, CLEANUP, NOTICE, PLAN
 from .banner import logs_lines, problem_lines, summary_lines
 from .model import Report
 from .problem_text import MAX_EVIDENCE
@@ -88,13 +88,12 @@ def _objectives(report: Report, columns: int) -> Iterator[Line]:
 
 def _warnings(report: Report, columns: int) -> Iterator[Line]:
     offers = [finding for finding in report.findings if finding.id == "placement" and finding.command]
+    warnings = [finding for finding in report.warnings if finding.id != PLAN]  # the plan is on the same screen
     optional = [
-        finding
-        for finding in report.warnings
-        if finding.role not in (NOTICE, SLOW_HARDWARE, BUSY) and finding not in offers
+        finding for finding in warnings if finding.role not in (NOTICE, SLOW_HARDWARE, BUSY) and finding not in offers
     ]
     hidden = optional[MAX_WARNINGS * (1 if report.problems else 2) :]
-    for finding in report.warnings:
+    for finding in warnings:
         if finding in hidden or finding in offers:
             continue
         sign = f"{FINDING_SIGNS.get(finding.severity, '-')} "

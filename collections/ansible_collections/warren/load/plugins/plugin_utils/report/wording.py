@@ -13,8 +13,11 @@ from ...module_utils.api.known_defects import IMITATED_WORKER, hollow_repairs
 from ...module_utils.judge import causes
 from ...module_utils.judge.conclusion import reservation
 from ...module_utils.judge.model import Judgement
+from ...module_utils.records.host_report import EMBEDDED, EXTERNAL, NO_CONTAINERD
 from ...module_utils.records.measurement import read
 from ...module_utils.text.units import all_of, beside, dimension, number, pluralize, quantity, truncate_list
+from ..explain.findings.evidence import PLAN
+from ..measure.tested_nodes import MIXED
 from ..phases import standalone_phase
 from ..results.model import Environment, Results, RunHost, RunInfo, TestedProgram, names_in_setting
 
@@ -22,6 +25,12 @@ MARK_SENTENCES = {
     "simulator": "The managers are simulated: latency and memory are not those of Warren.",
     "hollow": "The workers are hollow: they report containers but run none.",
     "shared-host": "The generator shares its host's CPU with the cluster under test.",
+}
+CONTAINERDS = {
+    EMBEDDED: "embedded in Warren",
+    EXTERNAL: "the host's",
+    MIXED: "embedded on some nodes, and the host's on others",
+    NO_CONTAINERD: "none, as no node has started its embedded one",
 }
 REAL_WORKERS = "-e warren_load_worker_kind=real"
 SIGNS = {"pass": "✓", "fail": "✗", "inconclusive": "?", "invalid": "!", "not judged": "–", "error": "✗"}
@@ -205,7 +214,26 @@ def verdict_parts(document: Results) -> tuple[str, str]:
     """Return the headline, such as ``✓ PASS``, and the reason for the verdict."""
     verdict = document["judgement"]["verdict"]
     headline = f"{SIGNS.get(verdict, '–')} {verdict.upper()}{reservation(verdict, document['audit'])}"
+    if shortfall := manager_shortfall(document["environment"]):
+        headline += f", with {shortfall}"
     return headline, document["judgement"]["reason"]
+
+
+def manager_shortfall(environment: Environment) -> str:
+    """Return a text such as ``1 of 3 managers``, or "" if the run had as many as it should."""
+    wanted = environment.get("managers_wanted")
+    return f"{len(environment.get('managers', ()))} of {wanted} managers" if wanted else ""
+
+
+def plan_warnings(document: Results) -> list[str]:
+    """Return the warnings of a run's plan, for a report on several runs."""
+    return [finding["sentence"] for finding in document["findings"] if finding["id"] == PLAN]
+
+
+def containerd_text(environment: Environment) -> str:
+    """Say which containerd the nodes had. Empty if that is unknown."""
+    kind = environment.get("containerd", "")
+    return CONTAINERDS.get(kind, kind)
 
 
 def program_text(environment: Environment) -> str:
@@ -247,6 +275,10 @@ def environment_facts(document: Results) -> list[tuple[str, str]]:
     if (ready := environment.get("workers_ready")) is not None:
         hollow = environment.get("hollow_workers") or 0
         facts.append(("Workers", f"{ready} ready" + (f", {hollow} hollow" if hollow else "")))
+    if hybrids := environment.get("hybrid_nodes"):
+        facts.append(("Hybrid nodes", f"{hybrids}, counted as a manager and as a worker"))
+    if containerd := containerd_text(environment):
+        facts.append(("Containerd", containerd))
     groups = _hosts_by_description(environment)
     facts += [
         ("Host" if len(names) == 1 else "Hosts", f"{truncate_list(names, 4)}: {description}")

@@ -172,6 +172,15 @@ class Environment(t.TypedDict, total=False):
     hosts: list[RunHost]
     controller: Controller
     managers: list[TestedManager]
+    managers_wanted: t.Annotated[int, Doc("How many the scale or the inventory asks for. Absent unless fewer ran.")]
+    hybrid_nodes: t.Annotated[int, Doc("How many of the managers also run containers. Absent if none does.")]
+    containerd: t.Annotated[
+        str,
+        Doc(
+            "Which containerd the nodes had: embedded, external (the host's), mixed, or none if they were to start "
+            "their own and did not. Absent if no node was seen, for the simulator, and in older results."
+        ),
+    ]
     security: str
     workers_ready: int
     hollow_workers: int
@@ -231,6 +240,7 @@ class PlanData(t.TypedDict, total=False):
     ]
     samples: list[SampleCount]
     notes: list[str]
+    warnings: t.Annotated[list[str], Doc("Those of the notes that may need action. Absent in older results.")]
     facts: list[PlanFact]
     owed: t.Annotated[list[Owed], Doc("The verdicts without which the run is not green, listed before the load.")]
 

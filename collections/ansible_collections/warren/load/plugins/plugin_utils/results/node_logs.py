@@ -65,6 +65,7 @@ def named_nodes(document: Results) -> Iterator[str]:
     measurements = document["measurements"]
     yield from (crash.node for crash in measurements.start_crashes)
     yield from measurements.resources.crashed_nodes
+    yield from (row.node for row in measurements.resources.containerds if row.ended or row.restarts)
     yield from (row.name for row in measurements.resources.others if row.ended)
     yield from measurements.workers.lost_names
     yield from (fault.target for fault in measurements.faults.faults)

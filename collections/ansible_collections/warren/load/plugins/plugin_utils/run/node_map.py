@@ -37,7 +37,7 @@ class NodeMap:
     runtimes: dict[str, Runtime] = dataclasses.field(default_factory=dict)
     """The machines whose containers are watched and removed."""
     unwatched: list[str] = dataclasses.field(default_factory=list)
-    """The machines that run containers, but whose containerd the login user cannot reach."""
+    """The machines that run containers, but on which the login user lacks root or ctr."""
     abandoned: dict[str, Runtime] = dataclasses.field(default_factory=dict)
     """The machines with a containerd that no node uses, but that a hybrid manager or a real worker may have used."""
     places: dict[str, list[str]] = dataclasses.field(default_factory=dict)
@@ -190,11 +190,15 @@ def _add_runtime(
     is_usable = any(survey["usable"] for survey in surveys)
     has_manager = any(process["kind"] == "manager" for process in found_processes)
     lost_its_manager = any(report.get("absent") for report in reports) and not has_manager
-    if nodes and surveys and not is_usable:
+    if (listed or nodes) and surveys and not is_usable:
         node_map.unwatched.append(host)
-    if listed or (nodes and is_usable):
+    elif listed or (nodes and is_usable):
         node_map.runtimes[host] = Runtime(sockets=sockets, exclusive=not is_shared)
-    elif is_usable and (lost_its_manager or any(map(is_hollow, found_processes))):
+    elif (
+        is_usable
+        and any(survey["answers"] for survey in surveys)
+        and (lost_its_manager or any(map(is_hollow, found_processes)))
+    ):
         node_map.abandoned[host] = Runtime(sockets=sockets, exclusive=False)
 
 

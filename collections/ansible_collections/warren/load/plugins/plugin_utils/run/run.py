@@ -19,6 +19,7 @@ from ...module_utils.judge.rows import SCORECARD, UNCLEAN_STOP, for_any_scenario
 from ...module_utils.records.host_report import HostReport, is_hollow
 from ..ansible_glue.command_line import FROM_PARENT
 from ..ansible_glue.variables import COMPANIONS
+from ..measure import tested_nodes
 from ..measure.clocks import Clocks
 from ..measure.tested_hosts import tested_hosts
 from ..paths import COLLECTION
@@ -80,9 +81,8 @@ class Run:
         hosts = [*settings["container_hosts"], *self.nodes.runtimes]
         inventory_hosts = {sampler["host"] for sampler in self._given_settings["samplers"]}
         dropped_hosts = inventory_hosts - {sampler["host"] for sampler in self.nodes.samplers}
-        settings["container_hosts"] = [
-            name for name in dict.fromkeys(hosts) if name not in dropped_hosts | self.absent_hosts
-        ]
+        left_out = dropped_hosts.union(self.absent_hosts, self.nodes.unwatched)
+        settings["container_hosts"] = [name for name in dict.fromkeys(hosts) if name not in left_out]
         return settings
 
     @cached
@@ -104,7 +104,7 @@ class Run:
     def looks_for_nodes(self) -> bool:
         """Whether the hosts may run other nodes than the inventory says. With an endpoint, ``listed`` decides."""
         settings = self._given_settings
-        return settings["_hybrid"] or not (settings["_embedded"] or settings["simulated"] or settings["endpoint"])
+        return not (settings["sandbox"] or settings["simulated"] or settings["endpoint"])
 
     @property
     def read_only_hosts(self) -> list[str]:
@@ -392,7 +392,10 @@ class Run:
     @cached
     def real_workers(self) -> bool:
         """Whether any worker runs real containers. Assumed to be true if only the cluster's address is known."""
-        return bool(self.settings["container_hosts"] or self.workers.mixed) or "hollow" not in self.marks
+        return (
+            bool(self.settings["container_hosts"] or self.nodes.unwatched or self.workers.mixed)
+            or "hollow" not in self.marks
+        )
 
     @property
     def discards_cluster(self) -> bool:
@@ -465,6 +468,11 @@ class Run:
         """The information that the hosts under test reported about themselves and their Warren binaries."""
         reports = self.listed.reports if self.listed else self.state.inspected
         return dict(tested_hosts({host: reports.get(host, {}) for host in self.hosts_to_inspect}))
+
+    @cached
+    def containerd(self) -> str:
+        """Which containerd the nodes have, or "" if that is unknown."""
+        return "" if self.settings["simulated"] else tested_nodes.containerd(self.tested["reports"])
 
     @property
     def timed_hosts(self) -> list[Result]:

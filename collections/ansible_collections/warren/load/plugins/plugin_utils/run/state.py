@@ -130,6 +130,7 @@ class FailedStart(t.TypedDict):
     code: int | None
     log: list[str]
     full_disk: t.NotRequired[bool]  # of a node that was not ready in time
+    embedded_containerd: t.NotRequired[bool]  # whether the node was to run containers on its own containerd
 
 
 class Trial(t.TypedDict):

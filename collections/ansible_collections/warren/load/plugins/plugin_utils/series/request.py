@@ -13,6 +13,7 @@ from collections.abc import Collection, Iterable, Sequence
 from pathlib import Path
 
 from ...module_utils.api.known_defects import MANAGER_JOIN
+from ...module_utils.node.processes import embedded
 from ...module_utils.records import limits
 from ...module_utils.text import untrusted
 from ...module_utils.text.units import all_of, truncate_list
@@ -80,6 +81,14 @@ def manager_count_override(
     ]
     needs_limit = any(is_limited) if MANAGER_JOIN.id in fixed else len(set(is_limited)) > 1
     return {"warren_load_managers": 1} if user_managers is None and needs_limit else {}
+
+
+def containerd_override(programs: Iterable[SideProgram], cluster: Settings) -> dict[str, bool]:
+    """Return variables that give both programs the host's containerd, if only one embeds it. Raises ResultsError."""
+    downloads = Path(cluster["programs_dir"])
+    builds = (program.files(downloads).values() for program in programs if program.source != SIMULATOR)
+    embeds = {any(embedded.version_in(file["path"]) for file in files) for files in builds}
+    return {"warren_load_external_containerd": True} if len(embeds) > 1 else {}
 
 
 def parse_runs(value: object) -> int | None:

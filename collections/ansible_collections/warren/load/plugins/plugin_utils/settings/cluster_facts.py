@@ -76,6 +76,7 @@ def derive(public: Public, surroundings: Surroundings) -> Settings:
         "_cuts_power": surroundings.cuts_power,
         "_embedded": cluster.embedded,
         "_hybrid": surroundings.hybrid,
+        "_managers_wanted": cluster.default_managers,
         "_network": _network(cluster),
         "_gateway": cluster.gateway,
         "_given_addresses": [

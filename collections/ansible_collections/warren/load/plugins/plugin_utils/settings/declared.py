@@ -7,6 +7,7 @@ import typing as t
 
 BoolName = t.Literal[
     "sandbox",
+    "external_containerd",
     "install_runtime",
     "wipe",
     "spot",
@@ -147,6 +148,7 @@ class Declared(t.TypedDict):
     endpoint: str
     binary_sha256: str
     fixed: list[str]
+    external_containerd: bool
     missing_workers: float
     access_from: list[str]
     wipe: bool

@@ -301,6 +301,7 @@ class Settings(Declared, NodeSettings, HostSettings, PathSettings, ApiSettings, 
     errors: list[str]
     judged_fixed: list[str]  # the listed ones of `fixed`, or nothing for the base of a comparison
     _reproduces: str  # the id of the known defect whose reproducer the scenario is, or ""
+    _managers_wanted: int  # by the sandbox's scale, or by the inventory
     _start_errors: list[str]  # those of the errors that matter only if nodes or a load are to start
     _flags: dict[str, list[str]]
     _notes: list[str]

@@ -121,7 +121,14 @@ def _unused_start_settings(cluster: Settings, playbook: str) -> Reasons:
         yield ("binary", "binary_sha256", "sandbox", *address_settings), f"{PREFIX}endpoint names a running cluster."
     # cluster-down needs no program to stop and wipe the nodes.
     if not cluster["ours"] and (cluster["endpoint"] or playbook != "cluster-down"):
-        start_settings = ("managers", "wipe", "worker_kind", "install_runtime", "memory_profile_rate")
+        start_settings = (
+            "managers",
+            "wipe",
+            "worker_kind",
+            "install_runtime",
+            "external_containerd",
+            "memory_profile_rate",
+        )
         yield start_settings, "these playbooks do not start this cluster."
     if cluster["ours"]:
         yield ["ca_file"], "a cluster that the playbooks start has its own CA."
@@ -132,7 +139,10 @@ def _unused_start_settings(cluster: Settings, playbook: str) -> Reasons:
     if not cluster["sandbox"]:
         yield ["port_base"], "it is only for the sandbox" + (" with hollow workers." if cluster["_embedded"] else ".")
     if not cluster["binary"]:
-        yield ("binary_sha256", "memory_profile_rate"), f"{PREFIX}binary names no Warren program."
+        yield (
+            ("binary_sha256", "external_containerd", "memory_profile_rate"),
+            f"{PREFIX}binary names no Warren program.",
+        )
 
 
 def _unused_simulation_settings(cluster: Settings, may_add_workers: bool) -> Reasons:

@@ -59,9 +59,15 @@ Cluster and program:
     choices: [real, hollow]
     default: real
     scope: node
+  external_containerd:
+    description: >-
+      Whether the nodes that the playbooks start use the host's containerd, although the build embeds one. A build without one always does.
+    type: boolean
+    default: false
+    scope: node
   install_runtime:
     description: >-
-      Whether to install the distribution's C(containerd) and C(runc) on real workers that lack them. By default only on hosts that
+      Whether to install the distribution's C(containerd) and C(runc) on real workers that lack containerd, its shim or runc. By default only on hosts that
       C(hosts_up) created. They are never uninstalled.
     type: boolean
     scope: node

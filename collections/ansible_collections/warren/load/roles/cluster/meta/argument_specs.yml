@@ -40,9 +40,14 @@ argument_specs:
           With the simulator all workers are hollow. One of V(real), V(hollow).
         type: str
         default: real
+      warren_load_external_containerd:
+        description: Whether the nodes that the playbooks start use the host's containerd, although the build embeds one.
+          A build without one always does. Boolean.
+        type: raw
+        default: false
       warren_load_install_runtime:
-        description: Whether to install the distribution's C(containerd) and C(runc) on real workers that lack them. By
-          default only on hosts that C(hosts_up) created. They are never uninstalled. Boolean.
+        description: Whether to install the distribution's C(containerd) and C(runc) on real workers that lack containerd,
+          its shim or runc. By default only on hosts that C(hosts_up) created. They are never uninstalled. Boolean.
         type: raw
       warren_load_missing_workers:
         description: Percentage of the hosts in the group C(workers) that may be unreachable, or fail their installation.

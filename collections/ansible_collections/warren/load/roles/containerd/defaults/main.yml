@@ -13,3 +13,6 @@ containerd_programs: >-
       containerd_library: lookup('warren.load._simulator')} }}
 containerd_archive: "{{ containerd_cluster.image_archive }}"
 containerd_port: 5000
+_containerd_in_build: "{{ lookup('warren.load._run', 'embedded_containerd') }}"
+# Whether the node will start its own containerd. The host then provides only the shim and runc.
+_containerd_is_embedded: "{{ _containerd_in_build != '' and containerd_embedded['_can_embed'] | default(false) }}"

@@ -4,7 +4,7 @@ argument_specs:
     short_description: Set up containerd and images on a worker host
     description:
       - On a network namespace host, starts a separate containerd. On other hosts it starts the distribution's
-        containerd service if that service is not running.
+        containerd service if that service is not running. A node that embeds containerd gets neither.
       - Installs the distribution's containerd and runc if they are missing and C(warren_load_install_runtime) allows it.
       - If C(warren_load_image_archive) is set, the role serves the images of that archive from a registry on the host's
         loopback interface.

@@ -9,7 +9,20 @@
     - containerd_archive != ''
     - containerd_archive is not file
 
-# Prints "missing" and the package manager, "started", or nothing. Uses raw to avoid starting Python on the host.
+- name: Check what the build's own containerd needs
+  warren.load._process:
+    name: "{{ inventory_hostname }}"
+    state: queried
+    pid_file: "{{ containerd_cluster.worker_dir }}/pid.json"
+    _embedded_containerd: "{{ _containerd_in_build }}"
+  register: containerd_embedded
+  when: _containerd_in_build != ''
+
+- name: Install the shim and runc, or say that they are missing
+  ansible.builtin.include_tasks: shim.yml
+  when: _containerd_is_embedded and containerd_embedded['_missing'] | length > 0 and not ansible_check_mode
+
+# Prints "missing", "started", or nothing. Uses raw to avoid starting Python on the host.
 - name: Start the containerd service
   warren.load._framed:
     module: ansible.builtin.raw
@@ -18,22 +31,22 @@
         test -S /run/containerd/containerd.sock && exit 0
         systemctl start containerd && echo started && exit 0
         PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin
-        command -v containerd >/dev/null || echo missing $(command -v apt-get)
+        command -v containerd >/dev/null || echo missing
         exit 1
   register: containerd_service
   changed_when: "'started' in containerd_service.stdout_lines | default([])"
   failed_when: containerd_service.unreached is defined
-  when: not containerd_here
+  when: not (containerd_here or _containerd_is_embedded)
 
 - name: Install containerd or say why it does not run
-  ansible.builtin.include_tasks: install.yml
+  ansible.builtin.include_tasks: service.yml
   when:
     - not containerd_here
     - not ansible_check_mode
     - containerd_service.rc | default(0) != 0
 
 - name: Run containerd in the network namespace
-  when: containerd_here
+  when: containerd_here and not _containerd_is_embedded
   block:
     - name: Check that containerd and runc are installed
       ansible.builtin.fail:

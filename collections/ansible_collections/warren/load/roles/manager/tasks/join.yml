@@ -75,6 +75,7 @@
     port_remedies: "{{ manager_port_remedies }}"
     writes: "{{ binary_program.writes | default([]) if manager_cluster.binary else [] }}"
     _isolation: "{{ _manager_isolation }}"
+    _embedded_containerd: "{{ lookup('warren.load._run', 'embedded_containerd') }}"
     _peers: "{{ _manager_peers }}"
     unit: "{{ manager_unit }}"
     ready_ports: ["{{ manager_cluster.me.api_address }}"]

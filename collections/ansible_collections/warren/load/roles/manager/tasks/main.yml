@@ -42,6 +42,7 @@
     port_remedies: "{{ manager_port_remedies }}"
     writes: "{{ binary_program.writes | default([]) if manager_cluster.binary else [] }}"
     _isolation: "{{ _manager_isolation }}"
+    _embedded_containerd: "{{ lookup('warren.load._run', 'embedded_containerd') }}"
     _new_disk: "{{ manager_cluster['_cuts_power'] }}"
     _peers: "{{ _manager_peers }}"
     unit: "{{ manager_unit }}"

@@ -77,6 +77,7 @@
     wipe: ["{{ worker_data_dir }}", "{{ worker_home }}"]
     writes: [/run/containerd/containerd.sock]
     _isolation: "{{ 'worker' if worker_program.dialect == 'containers' else 'none' }}"
+    _embedded_containerd: "{{ lookup('warren.load._run', 'embedded_containerd') }}"
     _peers: "{{ worker_cluster.managers | map(attribute='api_address') | list }}"
     port_remedies:
       127.0.0.1:6060: take another host into the group workers, as the program of warren_load_binary has no other port for profiles

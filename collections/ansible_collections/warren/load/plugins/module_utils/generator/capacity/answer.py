@@ -31,13 +31,16 @@ CAUSES = (
     *("memory", "scheduler", "calls"),
 )
 WORKER_CAUSES = ("heartbeats", "nodes", "containers")
-FITTED: dict[str, Callable[[Trial], float | None]] = {
+FITTED: dict[str, Callable[[SizeRow], float | None]] = {
     "latency_p50": lambda row: row.latency_p50,
     "scheduler_time": lambda row: row.scheduler_time,
     "memory": lambda row: row.memory,
+    "manager_node_memory": lambda row: row.manager_node_memory,
+    "worker_node_memory": lambda row: row.worker_node_memory,
     "cpu": lambda row: row.cpu,
 }
 PREDICTED = ("memory", "cpu")
+MEMORY = ("memory", "manager_node_memory", "worker_node_memory")
 
 
 class Target(t.NamedTuple):
@@ -242,11 +245,13 @@ def fit_growth_curves(rows: Sequence[SizeRow]) -> dict[str, GrowthCurve]:
     Load sizes that failed are left out, because measurements of an overloaded cluster would distort the curve.
     """
     first_failure = next((index for index, row in enumerate(rows) if row.failures), len(rows))
+    # Memory stays high for a while after an overload, so ignore later readings on the same cluster.
+    with_telling_memory = [
+        row for index, row in enumerate(rows) if (index < first_failure or row.new_cluster) and not row.unpacking
+    ]
     curves = {}
     for name, figure_of in FITTED.items():
-        # Memory stays high for a while after an overload, so ignore later readings on the same cluster.
-        usable = [row for index, row in enumerate(rows) if name != "memory" or index < first_failure or row.new_cluster]
-        held = (row for row in usable if not (row.failures or row.recovery))
+        held = (row for row in (with_telling_memory if name in MEMORY else rows) if not (row.failures or row.recovery))
         points = [(row.size, value) for row in held if (value := figure_of(row)) and value > 0]
         if len({size for size, _value in points}) >= MIN_SIZES:
             curves[name] = GrowthCurve([size for size, _value in points], [value for _size, value in points])
@@ -268,6 +273,10 @@ def _growth_and_prediction(search: CapacityResult) -> CapacityResult:
         memory=_predicted(curves["memory"], size, "MB") if "memory" in curves else NULL,
         cpu=_predicted(curves["cpu"], size, "%") if "cpu" in curves else NULL,
     )
+    if curve := curves.get("manager_node_memory"):
+        prediction.manager_node_memory = _predicted(curve, size, "MB")
+    if curve := curves.get("worker_node_memory"):
+        prediction.worker_node_memory = _predicted(curve, size, "MB")
     return CapacityResult(growth=growth, prediction=prediction)
 
 

@@ -12,6 +12,7 @@ import contextlib
 import os
 import re
 import select
+import shutil
 import socket
 import socket as sockets
 import subprocess
@@ -19,11 +20,12 @@ import time
 from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
 
+from ..processes import embedded
 from ..system import commands
 from . import containers
 
 # The sockets of Warren's embedded containerd and of the system's containerd.
-SOCKETS = ("/run/warren-containerd/containerd.sock", "/run/containerd/containerd.sock")
+SOCKETS = (embedded.SOCKET, "/run/containerd/containerd.sock")
 NAMESPACE = "warren"
 SNAPSHOTTER = "overlayfs"  # the default of the client library that Warren uses
 TRIAL_ID = "warren-load-trial"
@@ -64,6 +66,18 @@ def is_listening(address: str = "") -> bool:
     with socket.socket(socket.AF_UNIX) as probe:
         probe.settimeout(1.0)
         return probe.connect_ex(address or socket_path()) == 0
+
+
+def can_ask(address: str) -> bool:
+    """Return whether this login has what it takes to ask a containerd. Only then does its silence mean anything."""
+    return bool(shutil.which("ctr")) and (os.geteuid() == 0 or is_listening(address))
+
+
+def how_to_start(address: str) -> str:
+    """Return a sentence that says how to get the containerd of this socket running again."""
+    if embedded.is_socket(address):
+        return "Restart the node: it is Warren's embedded containerd, which only Warren starts."
+    return "Start the host's containerd service, or install it."
 
 
 def run_ctr(address: str, *arguments: str, timeout: float = CTR_TIMEOUT, lenient: bool = False) -> str:

@@ -8,14 +8,17 @@ from __future__ import annotations
 import contextlib
 import functools
 import os
+import subprocess
 import time
 import typing as t
+from collections.abc import Iterator
 
 from ...records import journal
 from ...records.events import ContainersSeen
 from ...records.run_names import is_run_id
 from ...records.sampling import Removal
 from ...records.unreadable import UnreadableTally
+from ..processes import embedded
 from . import containerd, containers
 
 ARGUMENTS: dict[str, dict[str, object]] = {
@@ -27,6 +30,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "orphans": {"type": "bool", "default": False},
     "patience": {"type": "float", "default": 0.0},
     "_try": {"type": "str"},
+    "_config": {"type": "path"},
     "_strays": {"type": "dict"},
     "_overdue": {"type": "list", "elements": "str", "default": []},
     "_sockets": {"type": "list", "elements": "str", "default": []},
@@ -47,6 +51,7 @@ class _Params(t.TypedDict):
     orphans: bool
     patience: float
     _try: str | None
+    _config: str | None
     _strays: dict[str, list[str]] | None
     _overdue: list[str]
     _sockets: list[str]
@@ -108,6 +113,8 @@ def run(params: _Params, check_mode: bool) -> dict[str, object]:
     """Return the module's result."""
     if params["runs_dir"]:
         return {"changed": False, "runs": ids_by_run(params["runs_dir"])}
+    if image := params.get("_try"):
+        return _try(image, params["patience"], params.get("_config") or "")
     sockets = params.get("_sockets") or [containerd.socket_path()]
     return functools.reduce(_combine, (_run_on(address, params, check_mode) for address in sockets))
 
@@ -131,8 +138,6 @@ def _run_on(address: str, params: _Params, check_mode: bool) -> dict[str, object
         except containerd.ContainerdError as error:
             return {"changed": False, "doing": f"containerd does not answer ({error})", "silent": str(error)}
         return {"changed": False, "doing": containerd.describe_progress(progress), "_progress": [progress]}
-    if image := params.get("_try"):
-        return _try(address, image, params["patience"])
     image = params["pull"]
     try:
         if not image:
@@ -145,21 +150,40 @@ def _run_on(address: str, params: _Params, check_mode: bool) -> dict[str, object
             return {"failed": True, "msg": f"The image {image} cannot be pulled: {error}."}
         # Containers keep running while containerd is down, so count their shim processes instead.
         shim_count = len(containers.shim_pids(set(params["ids"])))
-        return Removal(
-            changed=False, silent=str(error), running=shim_count, stopped=0, left=shim_count, orphans={}, orphans_left=0
-        )
+        counts = Removal(running=shim_count, stopped=0, left=shim_count, orphans={}, orphans_left=0)
+        return counts | Removal(changed=False, silent=str(error), _remedy=containerd.how_to_start(address))
     return {"changed": missing, "silent": ""}
 
 
-def _try(address: str, image: str, pull_timeout: float) -> dict[str, object]:
+def _try(image: str, pull_timeout: float, config: str) -> dict[str, object]:
+    """Run a container on the host's containerd, which owes nothing to the tested build."""
+    address = containerd.SOCKETS[-1]
     try:
-        is_missing = containerd.missing_images(address, [image])
-        if is_missing:
-            containerd.pull(address, image, pull_timeout)
-        containerd.try_container(address, image)
-    except containerd.ContainerdError as error:
+        with _running(address, config):
+            is_missing = containerd.missing_images(address, [image])
+            if is_missing:
+                containerd.pull(address, image, pull_timeout)
+            containerd.try_container(address, image)
+            if is_missing:  # the worker should still pull it itself
+                with contextlib.suppress(containerd.ContainerdError):
+                    containerd.run_ctr(address, "images", "remove", "--sync", image)
+    except (containerd.ContainerdError, OSError) as error:
         return {"failed": True, "msg": str(error), "_ended": isinstance(error, containerd.ContainerEnded)}
-    if is_missing:  # the worker should still pull it itself
-        with contextlib.suppress(containerd.ContainerdError):
-            containerd.run_ctr(address, "images", "remove", "--sync", image)
     return {"changed": False}
+
+
+@contextlib.contextmanager
+def _running(address: str, config: str) -> Iterator[None]:
+    """Run the host's containerd with ``config`` during the block, unless it is running already. Raises OSError."""
+    if not config or containerd.is_listening(address):
+        yield
+        return
+    argv, quiet = [embedded.DAEMON, "--config", config], subprocess.DEVNULL
+    with subprocess.Popen(argv, stdin=quiet, stdout=quiet, stderr=quiet) as daemon:  # pylint: disable=ansible-bad-function
+        try:
+            deadline = time.monotonic() + containerd.CTR_TIMEOUT
+            while daemon.poll() is None and not containerd.is_listening(address) and time.monotonic() < deadline:
+                time.sleep(containerd.POLL_INTERVAL / 20)
+            yield
+        finally:
+            daemon.terminate()

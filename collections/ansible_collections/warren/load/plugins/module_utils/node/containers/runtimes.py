@@ -7,13 +7,12 @@ from __future__ import annotations
 
 import contextlib
 import os
-import shutil
 import socket
 import struct
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
-from ...records.host_report import Runtimes
-from ..processes import warren_nodes
+from ...records.host_report import EMBEDDED, EXTERNAL, NO_CONTAINERD, Runtimes
+from ..processes import embedded, identity, warren_nodes
 from ..system import process_program, process_table
 from . import containerd
 
@@ -31,24 +30,45 @@ def containerd_socket_of(pid: int) -> str:
     """
     connected = (peer for peer in _peer_paths(pid) if os.path.exists(_in_root(pid, f"{peer}.ttrpc")))
     path = next(connected, "") or _socket_from_flags(pid)
+    if path == embedded.SOCKET and (own_socket := embedded.socket_of(identity.pid_file_of(pid))):
+        return own_socket
     path_in_root = _in_root(pid, path)
     # In another mount namespace, the same path may be another socket.
     return path_in_root if path and os.path.exists(path_in_root) and not _is_same(path_in_root, path) else path
 
 
-def survey(sockets: Mapping[int, str]) -> Runtimes:
-    """Tell the tested cluster's containerd from other Warrens'. ``sockets`` has its nodes' sockets, by pid."""
+def kind_of(pid: int, containerd_socket: str) -> str:
+    """Return which containerd a node has. ``containerd_socket`` is from containerd_socket_of()."""
+    if containerd_socket:
+        return EMBEDDED if embedded.is_socket(containerd_socket) else EXTERNAL
+    if embedded.daemon_of(pid):
+        return EMBEDDED
+    return NO_CONTAINERD if _starts_plainly(pid) else EXTERNAL
+
+
+def _starts_plainly(pid: int) -> bool | None:
+    """Return whether a node could have been told to use its host's containerd, and was not. None if that is unknown."""
+    is_told = warren_nodes.command(pid).is_set(embedded.EXTERNAL_FLAG)
+    return not is_told and process_program.contains(pid, (b"external-containerd",))
+
+
+def survey(sockets: Mapping[int, str], ended_pid_files: Sequence[str] = ()) -> Runtimes:
+    """Tell the tested cluster's containerd from other Warrens'.
+
+    ``sockets`` has the sockets of its running nodes, by pid. ``ended_pid_files`` are those of its other nodes.
+    """
     other_nodes = (
         pid for pid in process_table.read_process_table() if pid not in sockets and warren_nodes.is_node(pid)
     )
     their_sockets = [path for path in map(containerd_socket_of, other_nodes) if path]
-    our_sockets, existing = list(filter(None, sockets.values())), list(filter(os.path.exists, containerd.SOCKETS))
+    our_sockets = list(filter(None, [*sockets.values(), *map(embedded.socket_of, ended_pid_files)]))
+    existing = list(filter(os.path.exists, containerd.SOCKETS))
     candidates = dict.fromkeys(our_sockets + existing)
     foreign = [path for path in candidates if any(_is_same(path, other) for other in their_sockets)]
     free = [path for path in existing if path not in foreign]
     default = next(iter(our_sockets + free), containerd.SOCKETS[-1])
-    usable = bool(shutil.which("ctr")) and containerd.is_listening(default)
-    return {"foreign": foreign, "default": default, "usable": usable}
+    usable, answers = containerd.can_ask(default), containerd.is_listening(default)
+    return {"foreign": foreign, "default": default, "usable": usable, "answers": answers}
 
 
 def _is_same(first: str, second: str) -> bool:
@@ -68,11 +88,8 @@ def _socket_from_flags(pid: int) -> str:
     command = warren_nodes.command(pid)
     if process_program.of(pid).is_script or not (command.kind == "worker" or warren_nodes.is_hybrid(pid)):
         return ""
-    embedded, external = containerd.SOCKETS[0], containerd.SOCKETS[-1]
-    if command.is_set("--external-containerd"):
-        return external
-    can_embed = process_program.contains(pid, (b"external-containerd",))
-    return containerd.socket_path() if can_embed is None else embedded if can_embed else external
+    is_plain = _starts_plainly(pid)
+    return containerd.socket_path() if is_plain is None else embedded.SOCKET if is_plain else containerd.SOCKETS[-1]
 
 
 def _peer_paths(pid: int) -> list[str]:

@@ -14,6 +14,7 @@ import os
 import shutil
 import time
 
+from ..processes import embedded
 from ..processes.loop_disk import Counters, LoopDisk
 from ..system import process_table
 from .kind import MissedFault
@@ -78,7 +79,8 @@ class PowerCut:
     def _save_files(self, name: str) -> None:
         """Concatenate the manager's files, for the write check to search."""
         with open(os.path.join(self._disk.folder, name), "wb") as output:
-            for folder, _folders, files in os.walk(self._disk.data):
+            for folder, subfolders, files in os.walk(self._disk.data):
+                subfolders[:] = [name for name in subfolders if name not in embedded.DATA_FOLDERS]
                 for path in (os.path.join(folder, file) for file in files):
                     if os.path.isfile(path) and not os.path.islink(path):
                         with open(path, "rb") as stream:

@@ -14,7 +14,7 @@ import time
 from dataclasses import replace
 
 from ...records.measurements.faults import Proof
-from ..processes import identity, supervision, warren_command
+from ..processes import embedded_runtime, identity, supervision, warren_command
 from ..state import state_folder
 from ..system import process_program, process_table
 from .kind import FaultError, FaultRequest, InjectionPlan, MissedFault
@@ -70,6 +70,7 @@ class Restart(Kill):
         variables = (os.fsdecode(entry).partition("=") for entry in process_table.environment(plan["pid"]))
         self._environment = {name: value for name, _equals, value in variables if name.isidentifier()}
         super().apply(plan)
+        embedded_runtime.kill_daemon(plan["pid_file"])  # it has files open in the data folder
         self._observed.snapshot = has_snapshot(plan["data_dir"])
         self.after_kill(plan)
 

@@ -19,9 +19,9 @@ from typing import TypedDict
 from ...text import untrusted
 from ...text.masking import masked, masked_end
 from ..containers import containerd, runtimes
-from ..processes import targets, warren_nodes
+from ..processes import embedded, targets, warren_nodes
 from ..sampler import log_lines, metrics_page
-from ..system import commands, process_table
+from ..system import commands, process_program, process_table
 from . import host
 
 CPU_SAMPLE_SECONDS = 0.5  # seconds over which CPU use is measured
@@ -88,6 +88,8 @@ class ContainerCounts(TypedDict, total=False):
     running: int
     stopped: int
     silent: str
+    remedy: str  # for that
+    unasked: bool  # the login lacks root or ctr
     unreadable: str  # the first line of ctr's output that cannot be parsed
 
 
@@ -99,7 +101,7 @@ class HostState(TypedDict, total=False):
     disk_free: int
     disk_used: float
     memory_free: int | None
-    containerd: bool
+    runtime: str  # why an embedded containerd can start no container there
     containers: ContainerCounts | None
     time: float
 
@@ -115,7 +117,8 @@ def inspect_host(processes: list[targets.Target], path: str, cluster: list[str] 
         rows = [row for row in rows if row["pid"] or row["kind"] != "worker"]
     sockets = {row["containerd"] for row in rows if row["containerd"] and (cluster or row["kind"] == "worker")}
     if not sockets and any(row["kind"] == "worker" for row in rows):
-        sockets = {containerd.socket_path()}
+        own_sockets = (embedded.socket_of(target.pid_file or "") for target in processes)
+        sockets = {next(filter(None, own_sockets), containerd.socket_path())}
     cpu_before = {row["pid"]: _cpu_seconds(row["pid"]) for row in rows if row["pid"]}
     time.sleep(CPU_SAMPLE_SECONDS if cpu_before else 0)
     for row in rows:
@@ -133,25 +136,39 @@ def inspect_host(processes: list[targets.Target], path: str, cluster: list[str] 
         "disk_free": disk.f_bavail * disk.f_frsize,
         "disk_used": round(100 * (1 - disk.f_bavail / max(1, disk.f_blocks)), 1),
         "memory_free": host.memory()[1],
-        "containerd": all(map(os.path.exists, sockets or [containerd.socket_path()])),
+        "runtime": _runtime_problem(rows) if any(map(embedded.is_socket, sockets)) else "",
         "containers": _container_counts(sockets) if sockets else None,
         "time": time.time(),
     }
 
 
+def _runtime_problem(rows: list[ProcessState]) -> str:
+    """Make the checks that precede the start of a node. Return a clause about the first that fails, or ""."""
+    if missing := embedded.missing_programs():
+        return f"it lacks {' and '.join(missing)}"
+    pids = (pid for row in rows if (pid := row["pid"]) and embedded.is_socket(row["containerd"]))
+    mismatches = (embedded.shim_mismatch(embedded.version_in(process_program.of(pid).readable)) for pid in pids)
+    return next(filter(None, mismatches), "")
+
+
 def _container_counts(sockets: set[str]) -> ContainerCounts:
     bad_lines: list[str] = []
-    try:
-        states = [
-            state
-            for address in sockets
-            for state in containerd.container_states(address, on_unreadable=bad_lines.append).values()
-        ]
-    except containerd.ContainerdError as error:
-        return {"silent": str(error)}
+    states: list[str] = []
+    for address in sockets:
+        if not containerd.can_ask(address):
+            is_down = os.geteuid() == 0 and not containerd.is_listening(address)
+            return _silence(address, f"nothing listens on {address}") if is_down else {"unasked": True}
+        try:
+            states += containerd.container_states(address, on_unreadable=bad_lines.append).values()
+        except containerd.ContainerdError as error:
+            return _silence(address, str(error))
     if bad_lines:
         return {"unreadable": log_lines.format_line(bad_lines[0]) or "an empty list"}
     return {"running": states.count(containerd.RUNNING), "stopped": states.count(containerd.STOPPED)}
+
+
+def _silence(address: str, reason: str) -> ContainerCounts:
+    return {"silent": reason, "remedy": containerd.how_to_start(address)}
 
 
 def _process_row(target: targets.Target, pid: int | None, why: str) -> ProcessState:

@@ -14,7 +14,8 @@ from typing import IO, NamedTuple
 from ...records.sampling import Footprint, ProcessFootprint
 from ...records.unreadable import UnreadableTally
 from ..containers import containerd, containers, runtimes
-from ..processes.targets import Target, base_url, find, serves_metrics_page
+from ..processes import embedded
+from ..processes.targets import Target, base_url, embedded_containerd, find, serves_metrics_page
 from ..sampler import metrics_page
 from ..system import commands, process_table
 
@@ -113,26 +114,15 @@ def measure_footprint(targets: list[Target]) -> Footprint:
             continue
         row = _footprint_row(target, pid, unreadable)
         rows.append(row)
+        if daemon := embedded.daemon_of(pid):
+            rows.append(_usage_row(embedded_containerd(target), daemon))
         if row.containers and row.containers_known is None:
             unavailable.append(f"The containers on the host of {target.name} cannot be counted: ctr did not list them.")
     return Footprint(rows=rows, unavailable=unavailable, unreadable=unreadable.rows(), time=time.time())
 
 
-def _footprint_row(target: Target, pid: int, unreadable: UnreadableTally) -> ProcessFootprint:
-    for _collection in range(FORCED_GC_COUNT - 1):
-        _pprof_page(target, pid, "heap?gc=1")
-    heap_page = _pprof_page(target, pid, "heap?gc=1&debug=1")
-    goroutine_page = _pprof_page(target, pid, "goroutine?debug=1")
+def _usage_row(target: Target, pid: int) -> ProcessFootprint:
     usage = process_table.usage(pid)
-    databases = _databases(pid)
-    containerd_socket = runtimes.containerd_socket_of(pid)
-    scan = containers.measure_containers(containerd_socket) if containerd_socket or target.kind == "worker" else None
-    goroutine_match = metrics_page.GOROUTINES.match(goroutine_page)
-    heap = _search_number(HEAP, heap_page)
-    if heap_page and heap is None:
-        unreadable.add(PROFILE_LABELS["heap"], heap_page[-1000:], target.name)
-    if goroutine_page and goroutine_match is None:
-        unreadable.add(PROFILE_LABELS["goroutines"], goroutine_page[:1000], target.name)
     return ProcessFootprint(
         name=target.name,
         kind=target.kind,
@@ -142,6 +132,26 @@ def _footprint_row(target: Target, pid: int, unreadable: UnreadableTally) -> Pro
         private=usage.private if usage else None,
         open_files=usage.open_files if usage else None,
         threads=usage.threads if usage else None,
+    )
+
+
+def _footprint_row(target: Target, pid: int, unreadable: UnreadableTally) -> ProcessFootprint:
+    for _collection in range(FORCED_GC_COUNT - 1):
+        _pprof_page(target, pid, "heap?gc=1")
+    heap_page = _pprof_page(target, pid, "heap?gc=1&debug=1")
+    goroutine_page = _pprof_page(target, pid, "goroutine?debug=1")
+    databases = _databases(pid)
+    containerd_socket = runtimes.containerd_socket_of(pid)
+    scan = containers.measure_containers(containerd_socket) if containerd_socket or target.kind == "worker" else None
+    goroutine_match = metrics_page.GOROUTINES.match(goroutine_page)
+    heap = _search_number(HEAP, heap_page)
+    if heap_page and heap is None:
+        unreadable.add(PROFILE_LABELS["heap"], heap_page[-1000:], target.name)
+    if goroutine_page and goroutine_match is None:
+        unreadable.add(PROFILE_LABELS["goroutines"], goroutine_page[:1000], target.name)
+    return _usage_row(target, pid) | ProcessFootprint(
+        name=target.name,
+        kind=target.kind,
         goroutines=int(goroutine_match.group(1)) if goroutine_match else None,
         heap=heap,
         heap_objects=_search_number(OBJECTS, heap_page),

@@ -135,11 +135,22 @@ def foreign_nodes() -> list[int]:
     return [pid for pid in nodes if not (is_ours(pid) or process_table.has_own_network(pid))]
 
 
-def _marked_pid_file(pid: int) -> str:
+def family(pid_file: str) -> list[int]:
+    """Return the program of a pid file and the processes that have inherited its environment, even after its end."""
+    real_pid_file = os.path.realpath(pid_file)
+    return [pid for pid in process_table.pids() if pid_file_of(pid) == real_pid_file]
+
+
+def pid_file_of(pid: int) -> str:
+    """Return the pid file of the program of ours that a process is, or descends from. Otherwise return ""."""
+    return _marked_pid_file(pid, inherited=True)
+
+
+def _marked_pid_file(pid: int, *, inherited: bool = False) -> str:
     """Return the pid file path from a process's WARREN_LOAD_PROCESS variable.
 
-    Returns "" if the variable is missing or malformed, or was merely inherited from a parent process. It also
-    returns "" if the path leads elsewhere for that process, as for another run's node in a container.
+    Returns "" if the variable is missing or malformed, or came from a parent process and ``inherited`` is false. It
+    also returns "" if the path leads elsewhere for that process, as for another run's node in a container.
     """
     for variable in process_table.environment(pid):
         if variable.startswith(_MARKER_PREFIX):
@@ -148,8 +159,8 @@ def _marked_pid_file(pid: int) -> str:
                 return ""
             count, digest, path = fields.groups()
             argv = process_table.command_line(pid)
-            inherited = _digest(argv[len(argv) - int(count) :]) != digest
-            return "" if inherited or process_table.has_own_folder(pid, os.path.dirname(path)) else path
+            counts = inherited or _digest(argv[len(argv) - int(count) :]) == digest
+            return path if counts and not process_table.has_own_folder(pid, os.path.dirname(path)) else ""
     return ""
 
 

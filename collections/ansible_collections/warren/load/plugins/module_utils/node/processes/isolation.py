@@ -33,6 +33,7 @@ RESOLV_CONF = "/var/lib/warren/dns/resolv.conf"
 GATEWAY_LABEL = "gateway"  # in the pid file of a manager with a network namespace: the machine's address there
 HOLDER_VARIABLE = "WARREN_LOAD_NETWORK_OF"  # marks the holder of such a namespace with the node's folder
 TIMEOUT = 30.0
+NEW_MOUNTS = ("unshare", "--mount", "--propagation", "slave")
 # Covers the folder $0 with one that has the same entries, except Warren's. The working directory stays the old one.
 _COVER = """(cd "$0" && mount -n -t tmpfs -o mode=755 tmpfs "$0" && for name in * .[!.]*; do
     case $name in warren.sock | warren-containerd) continue ;; esac
@@ -70,8 +71,13 @@ def private_run() -> list[str]:
 
     The prefix execs the command, so the pid does not change.
     """
-    prefix = ["unshare", "--mount", "--propagation", "slave", "/bin/sh", "-c", _COVER, _run_folder()]
+    prefix = [*NEW_MOUNTS, *cover(_run_folder())]
     return [] if commands.run([*prefix, "true"], TIMEOUT)[1] else prefix
+
+
+def cover(folder: str) -> list[str]:
+    """Return a command prefix that keeps new entries of a folder private. It must follow NEW_MOUNTS."""
+    return ["/bin/sh", "-c", _COVER, folder]
 
 
 def network_holders(cluster_dir: str) -> dict[str, int]:

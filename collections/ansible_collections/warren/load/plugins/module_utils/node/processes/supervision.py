@@ -23,7 +23,7 @@ from ...text import untrusted
 from ...text.masking import masked, masked_end
 from ..state import state_folder
 from ..system import commands, ports, process_table, systemd
-from . import isolation, loop_disk, start_crash, warren_nodes
+from . import embedded, embedded_runtime, isolation, loop_disk, start_crash, warren_nodes
 from .identity import PidRecord, marker_environment, read_record, recover_record, running_record
 
 POLL = 0.05
@@ -129,9 +129,10 @@ def start(program: SupervisedProgram, watch: Callable[[int], None] = lambda _pid
             raise SupervisionError(
                 f"{program.name} cannot start: {ports.describe_listener(port)} listens on {port} already; {remedy}."
             )
-    isolation_prefix = _isolation_prefix(program)
-    prefix = [*_network_prefix(program), *isolation_prefix, *isolation.bypass_proxy(program.peers)]
+    isolation_prefix, network_prefix = _isolation_prefix(program), _network_prefix(program)
     _make_directories([os.path.dirname(program.pid_file)])
+    if program.wipe:
+        embedded_runtime.remove(program.pid_file)
     remove(program.wipe)
     for path in existing_paths(program.unused):
         raise SupervisionError(
@@ -146,10 +147,17 @@ def start(program: SupervisedProgram, watch: Callable[[int], None] = lambda _pid
         state_folder.write(path, content)
     if program.isolation == "worker":
         isolation.claim_resolv_conf(program.pid_file, program.peers)
+    if program.labels.get(embedded.LABEL):
+        isolation_prefix = embedded_runtime.prepare(program.pid_file)
+    prefix = [*network_prefix, *isolation_prefix, *isolation.bypass_proxy(program.peers)]
     if program.before:
         commands.run([*prefix, *program.before], program.ready_timeout)
     began = time.monotonic()
-    child = _Unit(program, prefix) if program.unit and systemd.is_available() else _Child(program, prefix)
+    try:
+        child = _Unit(program, prefix) if program.unit and systemd.is_available() else _Child(program, prefix)
+    except SupervisionError:
+        embedded_runtime.remove(program.pid_file)
+        raise
     record = PidRecord(
         program.name,
         child.pid,
@@ -168,6 +176,7 @@ def start(program: SupervisedProgram, watch: Callable[[int], None] = lambda _pid
     except BaseException:
         _terminate(record, 2.0)
         child.clean_up()
+        embedded_runtime.remove(program.pid_file)
         isolation.release(program.pid_file)
         remove([program.pid_file, *program.unused])
         raise
@@ -266,6 +275,7 @@ def _start_on_new_disk(program: SupervisedProgram) -> tuple[PidRecord, float]:
     disk = loop_disk.LoopDisk(os.path.dirname(program.pid_file))
     check_safe_to_delete(program.pid_file, program.wipe, program.unused)
     _make_directories([disk.node_dir])
+    embedded_runtime.remove(program.pid_file)
     remove(program.wipe)
     try:
         disk.create()
@@ -337,6 +347,7 @@ def stop(pid_file: str, timeout: float, wipe: Sequence[str] = (), addresses: Seq
         raise SupervisionError(
             f"{record.name} cannot be stopped: something keeps restarting it (process {record.pid})."
         )
+    embedded_runtime.remove(pid_file)
     isolation.release(pid_file)
     remove([*wipe, command_file(pid_file), pid_file])
     return stopped, killed

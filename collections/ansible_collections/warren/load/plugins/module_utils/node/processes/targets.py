@@ -16,6 +16,7 @@ from ..system import addresses, commands, process_table
 from . import identity, warren_nodes
 
 LOOPBACK = ("127.0.0.1", "localhost", "::1")
+CONTAINERD = "containerd"  # the kind of an embedded containerd
 PORTS = {"manager": 9090, "worker": 6060}
 WORKER_PPROF = "http://127.0.0.1:6060/debug/pprof/goroutine?debug=1"
 
@@ -26,7 +27,7 @@ class Target:
 
     The process is found by ``pid``, or else as identity.find() describes. A ``transient`` process, such as the load
     engine, starts and stops with the phases of a run, so its exit is not a crash. ``stats_file`` is where a process
-    that runs hollow workers writes its stats.
+    that runs hollow workers writes its stats. An embedded containerd is found as the child of the target ``node``.
     """
 
     name: str
@@ -41,6 +42,7 @@ class Target:
     pid: int | None = None
     stats_file: str | None = None
     api_addresses: list[str] | None = None
+    node: str | None = None
 
     @property
     def profiles_url(self) -> str:
@@ -61,6 +63,10 @@ def find(target: Target, *, everywhere: bool = True) -> tuple[int | None, str]:
     if not everywhere:
         return identity.find(pid_file=target.pid_file, kind=target.kind)
     return identity.find(**{key: getattr(target, key) for key in identity.SELECTORS})
+
+
+def embedded_containerd(node: Target) -> Target:
+    return Target(f"{node.name}'s containerd", CONTAINERD, node=node.name)
 
 
 def other_servers(target: Target) -> list[str]:

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import bisect
 import math
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 MAX_POINTS = 7200  # longer series are downsampled to about this many points
 
@@ -44,3 +44,16 @@ def decode(text: str) -> list[list[tuple[float, float]]]:
     """
     segments = ([point.partition(":") for point in segment.split()] for segment in text.split("|") if segment)
     return [[(float(timestamp), float(value)) for timestamp, _colon, value in segment] for segment in segments]
+
+
+def within(encoded: Iterable[str], window: tuple[float, float]) -> Iterator[list[tuple[float, float]]]:
+    """Yield the readings of each of some counters between two Unix times, split at each restart."""
+    for series in (series for text in encoded for series in decode(text)):
+        if points := [point for point in series if window[0] <= point[0] <= window[1]]:
+            yield points
+
+
+def rate(points: Sequence[tuple[float, float]]) -> float | None:
+    """Return how much a counter rose per second, or None if its readings span no time."""
+    seconds = points[-1][0] - points[0][0] if points else 0.0
+    return (points[-1][1] - points[0][1]) / seconds if seconds > 0 else None

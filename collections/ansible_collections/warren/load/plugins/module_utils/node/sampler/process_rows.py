@@ -29,11 +29,14 @@ def row_from_samples(
     window: tuple[float | None, float | None],
     goroutine_counts: dict[float, float | None] | None = None,
     min_trend_seconds: float = MIN_MEMORY_WINDOW,
+    unpacked: float | None = None,
 ) -> ProcessRow:
     """Summarise a process's samples as a result row.
 
-    ``goroutine_counts`` maps each time at which the process's goroutine count changed to the new count.
+    ``goroutine_counts`` maps each time at which the process's goroutine count changed to the new count. The
+    memory before the Unix time ``unpacked`` shows no trend.
     """
+    memory_window = (window[0] and max(window[0], unpacked), window[1]) if unpacked else window
     cpu, cpu_peak, cpu_peak_at = cpu_use(series)
     span = series.times[-1] - series.times[0]
     count = len(series.times)
@@ -66,10 +69,12 @@ def row_from_samples(
         else None,
         restarts=0 if target.transient else instances - 1,
         ended=series.absent and not target.transient,
-        growth=NULL if target.kind == "other" else memory_growth(series, window, min_trend_seconds),
+        growth=NULL if target.kind == "other" else memory_growth(series, memory_window, min_trend_seconds),
         open_files_growth=NULL,
         goroutines_growth=NULL,
     )
+    if unpacked:
+        row.unpacked_at = unpacked
     # Omit mapped_at_peak if it is 0, as on systems that do not report memory-mapped files separately.
     if mapped := series.rss[rss_peak_index] - series.private[rss_peak_index]:
         row.mapped_at_peak = megabytes(mapped, 1)
@@ -79,7 +84,7 @@ def row_from_samples(
         row.open_files_growth = count_growth(series, series.open_files, window, min_seconds) or NULL
         row.goroutines_growth = count_growth(series, goroutine_samples, window, min_seconds) or NULL
         hosted_containers = (containers.count_peak or 0) if containers and target.kind == "manager" else 0
-        row.rises = rising_usage.find_rising(series, goroutine_samples, window, hosted_containers)
+        row.rises = rising_usage.find_rising(series, goroutine_samples, memory_window, hosted_containers)
     if target.kind == "manager":
         row.metrics = {
             name: values

@@ -29,7 +29,7 @@ from urllib.parse import urlsplit
 
 from ...text import csv_cells
 from ..containers import containerd_events, containers
-from ..processes import warren_nodes
+from ..processes import embedded, warren_nodes
 from ..processes.targets import Target, find, serves_metrics_page
 from ..state import state_folder
 from ..system import process_table
@@ -91,6 +91,7 @@ class SamplingOptions(TypedDict, total=False):
     log_files: dict[str, str]  # likewise for each process (sampler only)
     hybrids: list[str]  # the managers that also run containers (sampler only)
     sockets: dict[str, str]  # the containerd of each process that runs containers (sampler only)
+    unpacked: dict[str, float]  # see unpacking.end(), for each node with an embedded containerd (sampler only)
     cpu_seconds: float  # the duration of a CPU profile (profiler only)
 
 
@@ -288,7 +289,7 @@ class Sampler:
     @staticmethod
     def _disk_lines(state: TargetState, now: float) -> str:
         """Return the lines for metrics.csv that record the disk usage of a manager or worker."""
-        if state.target.kind == "other" or state.pid is None:
+        if state.target.kind not in ("manager", "worker") or state.pid is None:
             return ""
         if state.target.kind == "manager" and len(state.data_files) < len(disk_and_network.SIZES):
             state.data_files = disk_and_network.data_files(state.pid)
@@ -315,7 +316,7 @@ class Sampler:
             search_everywhere = clock >= state.search_at
             if search_everywhere:
                 state.search_at = clock + SEARCH_INTERVAL
-            state.pid, _why = find(state.target, everywhere=search_everywhere)
+            state.pid = self._find(state.target, everywhere=search_everywhere)
             if state.pid is not None and state.target.kind == "worker":
                 node_id = warren_nodes.command(state.pid).node_id
                 state.node_id = state.node_id or node_id
@@ -332,6 +333,12 @@ class Sampler:
         state.absent, state.seen, state.rss = False, True, usage.rss
         state.file_count = usage.open_files
         return self._usage_line(now, state.target.name, usage)
+
+    def _find(self, target: Target, *, everywhere: bool) -> int | None:
+        if not target.node:
+            return find(target, everywhere=everywhere)[0]
+        node_pid = next(state.pid for state in self.states if state.target.name == target.node)
+        return embedded.daemon_of(node_pid) if node_pid and everywhere else None
 
     def _scrape_target(self, state: TargetState, now: float, clock: float) -> str:
         """Scrape the target's page if that is due, and return the new lines for metrics.csv."""

@@ -25,12 +25,13 @@ from ...records.shapes import load
 from ...records.unreadable import UnreadableTally
 from ...text.units import all_of
 from ..containers import containerd, containerd_events
-from ..processes import identity, supervision
-from ..processes.targets import Target, find, serves_metrics_page
+from ..processes import embedded, identity, supervision
+from ..processes.targets import CONTAINERD, Target, embedded_containerd, find, serves_metrics_page
 from ..state import state_folder
 from ..system import process_table, standalone
 from . import (
     captures,
+    containerd_rows,
     data_folder,
     disk_and_network,
     fleet_stats,
@@ -38,6 +39,7 @@ from . import (
     log_times,
     resource_sampling,
     retention,
+    unpacking,
     worker_output,
 )
 from .cpu_contention import add_contention, own_cpu_share
@@ -72,6 +74,7 @@ def start(
     peers: Mapping[str, str] | None = None,
     sockets: Mapping[str, str] | None = None,
     time_syncs: bool = True,
+    for_trends: bool = False,
 ) -> tuple[int, str]:
     """Start a sampler that runs for at most ``seconds``, replacing the sampler of any earlier run.
 
@@ -79,19 +82,21 @@ def start(
 
     If ``images`` lists the run's container images, the sampler also records container events. ``images_pulled`` says
     whether those images were already pulled, and is stored for collect(). The `sampler` module documents
-    ``memory_limits`` and ``peers``.
+    ``memory_limits`` and ``peers``. For ``for_trends``, see unpacking.py.
     """
     replaced_run_id = stop(folder)
     supervision.remove([folder])
     state_folder.make(folder)
-    manager_pids = {target.name: find(target)[0] for target in targets if target.kind == "manager"}
+    pids = {target.name: find(target)[0] for target in targets if target.kind != "other"}
+    manager_pids = {target.name: pids[target.name] for target in targets if target.kind == "manager"}
+    embedding = [(node, pid) for node in targets if (pid := pids.get(node.name)) and embedded.daemon_of(pid)]
     round_trips = {name: disk_and_network.measure_round_trip(address) for name, address in (peers or {}).items()}
     log_paths = {target.name: _log_location(target) or "" for target in targets}
     hybrids = [target.name for target in targets if is_hybrid(target)]
     workers = [target for target in targets if target.kind == "worker" or target.name in hybrids]
     log_files = {name: path for name, path in log_paths.items() if os.path.isfile(path)}
     for target in workers:
-        stderr = worker_output.stderr_file(find(target)[0], log_paths[target.name])
+        stderr = worker_output.stderr_file(pids[target.name], log_paths[target.name])
         log_paths[worker_output.STDERR.format(target.name)] = stderr
     settings = {
         "hybrids": hybrids,
@@ -104,7 +109,7 @@ def start(
             name: disk_and_network.measure_sync_times(pid) for name, pid in manager_pids.items() if pid and time_syncs
         },
         "round_trips": {name: ms for name, ms in round_trips.items() if ms is not None},
-        "targets": [asdict(target) for target in targets],
+        "targets": [asdict(target) for target in (*targets, *(embedded_containerd(node) for node, _pid in embedding))],
         "interval": interval,
         "scrape": scrape,
         "seconds": seconds,
@@ -128,6 +133,9 @@ def start(
             ready_timeout=READY_TIMEOUT,
         )
     )
+    # Only now, so that the first sample has the peak.
+    unpacked = {node.name: unpacking.end(node, pid, hasten=for_trends) for node, pid in embedding}
+    state_folder.write(os.path.join(folder, "settings.json"), json.dumps(settings | {"unpacked": unpacked}))
     return record.pid, replaced_run_id
 
 
@@ -204,14 +212,14 @@ def collect(
     capturer = captures.Captures(folder, {})
     _ProcessSummary(data, targets, capturer, result).add_all(window, min_trend_seconds)
     result.unavailable += _sampling_gaps(data)
-    result.sampler = _own_row(data, window) or NULL
+    result.sampler = _own_row(data, window, [target.name for target in targets if target.kind == CONTAINERD]) or NULL
     result.files = [_compress(folder, name) for name in FILES.values()]
     result.unreadable = data.unreadable.rows()
     result.captures = capturer.pack()
     result.capture_errors = capturer.errors()
     _add_hollow_workers(result, data, targets, retired)
     if settings["images"]:
-        result.containerd = _container_lifetimes(data)
+        result.containerd = _without_ends_of_nodes(_container_lifetimes(data), data, targets)
     return result
 
 
@@ -268,13 +276,19 @@ class _ProcessSummary:
             samples = data.series.get(target.name, ProcessSeries())
             metrics = data.metrics.get(target.name, {})
             if not samples.times:
-                self._add_unsampled(target, samples, row_from_metrics(target, metrics))
+                if not target.node:
+                    self._add_unsampled(target, samples, row_from_metrics(target, metrics))
                 continue
             if not target.transient and not samples.absent:
                 samples.absent = not process_table.is_running(*samples.identities[-1])
             goroutines = data.goroutines.get(target.name)
-            row = row_from_samples(target, samples, metrics, window, goroutines, min_trend_seconds)
-            self._add_row(target, samples, row)
+            unpacked = data.settings.get("unpacked", {}).get(target.name)
+            row = row_from_samples(target, samples, metrics, window, goroutines, min_trend_seconds, unpacked)
+            if target.node:
+                containerd_rows.complete(row, samples, data.series[target.node], data.settings["interval"])
+                self._result.rows.append(row | ProcessRow(node=target.node, host=platform.node()))
+            else:
+                self._add_row(target, samples, row)
         self._result.unavailable += [note.format(all_of(names)) for note, names in self._names_by_note.items()]
         rows = self._result.rows
         add_contention(rows, data.series, data.metrics_file, window)
@@ -375,14 +389,17 @@ def _sampling_gaps(data: _SamplerData) -> list[str]:
     return messages
 
 
-def _own_row(data: _SamplerData, window: tuple[float | None, float | None]) -> SamplerRow | None:
+def _own_row(
+    data: _SamplerData, window: tuple[float | None, float | None], containerds: Sequence[str]
+) -> SamplerRow | None:
     """Return the row of the sampler itself, or None if it took no sample."""
     row = sampler_row(data.own_series, data.metrics.get(resource_sampling.OWN, {}), data.settings["interval"])
     if not row:
         return row
     row.free = disk_and_network.free_megabytes(data.folder) or NULL
     # The busy time is from /proc/stat, so it takes the machine's CPUs, whatever our quota or affinity.
-    share = own_cpu_share([data.own_series, *data.series.values()], data.metrics_file, window, os.cpu_count() or 1)
+    counted = [series for name, series in data.series.items() if name not in containerds]  # as the containers' CPU
+    share = own_cpu_share([data.own_series, *counted], data.metrics_file, window, os.cpu_count() or 1)
     row.own_cpu = None if share is None else round(share, 1)
     row.machine = process_table.boot_id()[:8]
     row.missed = 0.0 if data.was_running else round(data.last_sample_age, 1)
@@ -421,6 +438,23 @@ def _container_lifetimes(data: _SamplerData) -> Watch:
     if (stale or not data.was_running) and lifetimes.until is None:
         lifetimes.until = sample_times[-1] if sample_times else lifetimes.since
     return lifetimes | Watch(unreadable=unreadable.rows(), image_at_hand=data.settings["image_at_hand"])
+
+
+def _without_ends_of_nodes(watch: Watch, data: _SamplerData, targets: Sequence[Target]) -> Watch:
+    """Leave out the outages of embedded containerds that went down with their nodes."""
+    watched = data.settings.get("sockets", {})
+    pairs = [
+        (data.series.get(target.name), data.series.get(target.node or ""))
+        for target in targets
+        if target.node in watched
+    ]
+
+    def is_end_of_node(at: float) -> bool:
+        interval = data.settings["interval"]
+        return any(own and node and containerd_rows.ended_with_node(own, node, interval, at) for own, node in pairs)
+
+    outages = [outage for outage in watch.silent if not is_end_of_node(outage[0])]
+    return watch | Watch(silent=outages, ended_with_node=True) if len(outages) < len(watch.silent) else watch
 
 
 def _capture_suspects(capturer: captures.Captures, target: Target, row: ProcessRow) -> None:

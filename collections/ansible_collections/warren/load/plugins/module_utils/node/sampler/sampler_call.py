@@ -48,6 +48,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "fetch_to": {"type": "path"},
     "label": {"type": "str", "default": "host"},
     "_sockets": {"type": "dict", "default": {}},
+    "_for_trends": {"type": "bool", "default": False},
     "_read_only": {"type": "bool", "default": False},
     "_resumes": {"type": "bool", "default": False},
     "_retired": {"type": "list", "elements": "str", "default": []},
@@ -93,6 +94,7 @@ def start(params: dict[str, t.Any]) -> dict[str, object]:
             peers=peers,
             sockets=sockets,
             time_syncs=not params.get("_read_only"),
+            for_trends=bool(params.get("_for_trends")),
             **timing,
         )
     )

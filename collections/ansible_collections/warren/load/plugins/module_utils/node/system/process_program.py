@@ -61,7 +61,11 @@ def arguments(argv: Sequence[str]) -> Sequence[str]:
 
 def contains(pid: int, texts: tuple[bytes, ...]) -> bool | None:
     """Return whether a process's program contains all of ``texts``, or None if its file cannot be read."""
-    path = of(pid).readable
+    return file_contains(of(pid).readable, texts)
+
+
+def file_contains(path: str, texts: tuple[bytes, ...]) -> bool | None:
+    """Return whether a program's file contains all of ``texts``, or None if it cannot be read."""
     try:
         status = os.stat(path)
         if not 0 < status.st_size < MAX_SIZE:  # not a program, and reading it might never end

@@ -14,10 +14,10 @@ from . import commands
 
 SYSTEMD_RUNTIME_DIR = "/run/systemd/system"  # exists if the host was booted with systemd; see sd_booted(3)
 START_TIMEOUT = 15.0  # seconds to wait for systemd to start the program
-NOFILE = 65536
+PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"  # that of a unit
 # Restart=no is set because Warren cannot restart on a data directory that it has already used.
 # KillMode=control-group makes systemd also stop Warren's embedded containerd and its shims.
-PROPERTIES = ("Restart=no", "KillMode=control-group", f"LimitNOFILE={NOFILE}", "TasksMax=infinity")
+PROPERTIES = ("Restart=no", "KillMode=control-group", "TasksMax=infinity")
 
 
 class SystemdError(Exception):

@@ -76,6 +76,11 @@ class SizeRow(Trial):
     recovery: t.Annotated[bool, Doc("Whether it repeats a size that held, after a failure.")]
     new_cluster: t.Annotated[bool, Doc("Whether the search started a cluster for this size alone.")] = ABSENT
     after_overload: t.Annotated[bool, Doc("Whether its cluster had failed at a larger size.")] = ABSENT
+    unpacking: t.Annotated[
+        bool, Doc("Whether the memory of a node still held the containerd that it had unpacked.")
+    ] = ABSENT
+    manager_node_memory: t.Annotated[Megabytes, Doc("A manager with its embedded containerd.")] = ABSENT
+    worker_node_memory: t.Annotated[Megabytes, Doc("A worker with its embedded containerd.")] = ABSENT
     per_node: ContainerCount = ABSENT
     rate: PerSecond = ABSENT
     commit_rate: PerSecond = ABSENT
@@ -98,6 +103,8 @@ class Prediction(Record):
     size: Count = ABSENT
     extrapolated: bool = ABSENT
     memory: MegabytesFigure = ABSENT
+    manager_node_memory: MegabytesFigure = ABSENT
+    worker_node_memory: MegabytesFigure = ABSENT
     cpu: PercentFigure = ABSENT
 
 

@@ -158,11 +158,16 @@ class ProcessRow(Record):
     name: str = ABSENT
     kind: str = ABSENT
     host: str = ABSENT
+    node: t.Annotated[str, Doc("Of an embedded containerd: the manager or worker that started it.")] = ABSENT
     pid: Whole = ABSENT
     source: str = ABSENT
     rss: MegabytesFigure = ABSENT
     rss_peak: MegabytesFigure = ABSENT
     rss_peak_at: Moment = ABSENT
+    node_rss_peak: t.Annotated[
+        MegabytesFigure, Doc("Of an embedded containerd: the peak of the sum with its node.")
+    ] = ABSENT
+    unpacked_at: t.Annotated[Moment, Doc("From when on its memory was free of the unpacking of containerd.")] = ABSENT
     mapped_at_peak: MegabytesFigure = ABSENT
     cpu: SecondsFigure = ABSENT
     cpu_share: PercentFigure = ABSENT

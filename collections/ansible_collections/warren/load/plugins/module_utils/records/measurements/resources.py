@@ -61,10 +61,13 @@ class Resources(Record):
 
     managers: Sequence[ProcessRow] = ABSENT
     workers: Sequence[ProcessRow] = ABSENT
+    containerds: t.Annotated[Sequence[ProcessRow], Doc("The containerds that the nodes embed.")] = ABSENT
     others: Sequence[ProcessRow] = ABSENT
     peaks: Mapping[t.Literal["manager", "worker"], PeakPhase] = ABSENT
     manager_rss_max: MegabytesFigure = ABSENT
     worker_rss_max: MegabytesFigure = ABSENT
+    containerd_rss_max: MegabytesFigure = ABSENT
+    node_rss_max: t.Annotated[MegabytesFigure, Doc("The largest sum of a node and its embedded containerd.")] = ABSENT
     container_memory: MegabytesFigure = ABSENT
     ended: t.Annotated[Figure, Unit("processes")] = ABSENT
     crashed: t.Annotated[Figure, Unit("processes"), Doc("Those that ended, although no fault ended them.")] = ABSENT
@@ -85,6 +88,11 @@ class Resources(Record):
     def nodes(self) -> list[ProcessRow]:
         """The managers and the workers."""
         return [*self.managers, *self.workers]
+
+    @property
+    def of_build(self) -> list[ProcessRow]:
+        """The nodes and their embedded containerds."""
+        return [*self.nodes, *self.containerds]
 
 
 class Waste(Record):

@@ -22,7 +22,7 @@ from ...report.junit import current_suite
 from ...report.model import ComparisonVerdict, JUnitCase, Problem, Report
 from ...report.problem_text import MAX_EVIDENCE
 from ...report.screen import COLUMNS, verbose
-from ...report.wording import MARK_SENTENCES, SIGNS, mark_sentence, program_text
+from ...report.wording import MARK_SENTENCES, SIGNS, mark_sentence, plan_warnings, program_text
 from ...results.model import Results, program_of
 from ...results.plain_data import encode
 from ...results.run_folders import prepare, write
@@ -88,6 +88,8 @@ def build_set_report(
     verdict, green = outcome
     sentence = f"{story.sentence} {story.postscript}".strip()
     style = "fail" if not green else "inconclusive" if verdict == "inconclusive" else "pass"
+    documents = [document for runs in sides.values() for document in runs.documents]
+    notes = [*notes, *dict.fromkeys(text for document in documents for text in plan_warnings(document))]
     appendix = [Section("notes", "Notes", items=[Note(text) for text in notes], folded=True)] if notes else []
     head = {"schema": SCHEMA, "verdict": verdict, "green": green, "summary": sentence}
     ids = {side: [document["run"]["id"] for document in runs.documents] for side, runs in sides.items()}
@@ -110,7 +112,7 @@ def build_set_report(
         sections=[*news, *sections[:1], *story_sections, *sections[1:], *tolerated, _runs_section(sides), *appendix],
         suite=current_suite(cases, green=green, verdict=verdict),
         summary={**head, **data, "notes": notes, "runs": ids},
-        documents=[document for runs in sides.values() for document in runs.documents],
+        documents=documents,
         pages=pages or {},
     )
 

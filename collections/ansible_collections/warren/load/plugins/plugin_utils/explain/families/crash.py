@@ -74,6 +74,21 @@ def crashes(evidence: Evidence) -> Iterator[Finding]:
             yield dataclasses.replace(finding, advice=advice, sign=crash_site(stack))
 
 
+@about("crash")
+def containerd_exits(evidence: Evidence) -> Iterator[Finding]:
+    """Report the embedded containerds that ended while their node ran. Their output is in the node's log."""
+    resources = evidence.measurements.resources
+    for row in (row for row in resources.containerds if row.ended or row.restarts):
+        node = next(node for node in resources.nodes if node.name == row.node)
+        errors = (group.first for group in log_errors.groups(node))
+        details = [f"{node.name} logged: {line}" for line in errors if "embedded-containerd" in line][:1]
+        if place := evidence.log_place(node):
+            details.append(f"Its output is in {place}.")
+        outcome = f"{node.name} did not start it again" if row.ended else "was started again"
+        sentence = f"{row.name}, which is embedded in Warren, exited during the run, and {outcome}"
+        yield Finding("process-containerd", "problem", sentence, objective="process-stability", details=details)
+
+
 class _Lines(t.NamedTuple):
     process: str
     total: int

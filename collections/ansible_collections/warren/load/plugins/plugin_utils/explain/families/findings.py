@@ -147,6 +147,7 @@ RULES: tuple[Rule, ...] = (
     containers.burst,
     measuring_rules.generator,
     crash.crashes,
+    crash.containerd_exits,
     stop.unclean_stops,
     crash.logs,
     resources.memory,

@@ -9,7 +9,6 @@ from collections.abc import Iterator
 
 from ....module_utils.records.measurements.tree import Measurements
 from ....module_utils.text.units import number
-from ...phases import phase_of
 from ...phases.hold import MIN_STEADY_SECONDS
 from ..findings.evidence import PREMISE, Evidence, Finding, about, shown
 from .base import Check
@@ -20,15 +19,7 @@ BOUNDED, PLATEAU = 4.0, 1.0
 
 
 def _has_trend(plan: PlannedCase) -> bool:
-    """Return whether the load ends with enough steady time for a trend."""
-    seconds = 0.0
-    for step in reversed(plan.schedule.steps):
-        if phase_of(step).changes_load or "fault" in step:
-            steady = step["phase"] not in ("create", "settle")
-            return steady and seconds >= MIN_STEADY_SECONDS and sees_every_process(plan)
-        if step["phase"] in ("hold", "latency") and not step["beside"]:
-            seconds += (phase_of(step).estimate(plan.schedule.options(step)) or (0.0,))[0]
-    return False
+    return plan.schedule.steady_seconds >= MIN_STEADY_SECONDS and sees_every_process(plan)
 
 
 def _too_short_for_a_trend(measurements: Measurements) -> bool:
@@ -40,7 +31,7 @@ def _too_short_for_a_trend(measurements: Measurements) -> bool:
 @about("memory")
 def memory(evidence: Evidence) -> Iterator[Finding]:
     run = evidence.measurements
-    for row in run.resources.nodes:
+    for row in run.resources.of_build:
         rate, low, high = row.growth.rate.value, row.growth.rate.low, row.growth.rate.high
         if rate is not None and low is not None and high is not None and low > 0.1:
             yield Finding(
@@ -52,7 +43,7 @@ def memory(evidence: Evidence) -> Iterator[Finding]:
             )
     # Suggest measuring memory growth for longer only if the run has a steady load (a latency or hold step).
     trend_required = (run.latency or run.hold) and {"memory-bounded", "memory-plateau"} & set(evidence.objectives)
-    unknown = [row for row in run.resources.nodes if row.growth and row.growth.rate.value is None]
+    unknown = [row for row in run.resources.of_build if row.growth and row.growth.rate.value is None]
     if trend_required and unknown and not run.resources.memory_growth:
         sentence = f"The memory trend of {unknown[0].name} is unknown: {unknown[0].growth.why}"
         remedy = "raise warren_load_hold" if run.hold else "raise warren_load_latency_seconds or use soak.yml"

@@ -498,13 +498,15 @@ def check_container_records(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticF
     """Check that containerd on each worker host reports the same containers as Warren's records."""
     nodes = {node["name"]: node for node in snapshot.cluster.get("node_list", [])}
     listings = {host: counts for host, evidence in snapshot.hosts.items() if (counts := evidence.get("containers"))}
-    yield from _grouped_finding(
-        "containerd",
-        {host: f"{containers['silent']}." for host, containers in listings.items() if containers.get("silent")},
-        "containerd on {who} does not answer.",
-        "containerd does not answer on {count} hosts: {who}.",
-        "Start containerd on the host.",
-    )
+    silent = {host: containers for host, containers in listings.items() if containers.get("silent")}
+    for remedy in dict.fromkeys(containers["remedy"] for containers in silent.values()):
+        yield from _grouped_finding(
+            "containerd",
+            {host: f"{containers['silent']}." for host, containers in silent.items() if containers["remedy"] == remedy},
+            "containerd on {who} does not answer.",
+            "containerd does not answer on {count} hosts: {who}.",
+            remedy,
+        )
     yield from _grouped_finding(
         "containerd",
         {
@@ -566,7 +568,7 @@ def check_container_records(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticF
 
 
 def check_endpoints(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticFinding]:
-    """Check that the profiling and metrics ports respond, and that the workers have containerd.
+    """Check that the profiling and metrics ports respond.
 
     Covers "Failed to capture profiles" in Warren's guide.
     """
@@ -595,15 +597,19 @@ def check_endpoints(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticFinding]:
         "Give that program another port (Prometheus also uses this one). Warren takes the port only when it starts, "
         "so this manager goes on without metrics and profiles.",
     )
-    if snapshot.real_workers:
-        lacking = [host for host in snapshot.workers if snapshot.hosts.get(host, {}).get("containerd") is False]
-        if lacking:
-            yield DiagnosticFinding(
-                "containerd",
-                f"{_names(lacking)} {_is_are(lacking)} without containerd.",
-                "There is no containerd.sock in /run/containerd or /run/warren-containerd.",
-                "Install and start containerd and runc, or use hollow workers (warren_load_worker_kind=hollow).",
-            )
+
+
+def check_runtimes(snapshot: ClusterSnapshot) -> t.Iterator[DiagnosticFinding]:
+    """Check what Warren's embedded containerd needs from its host."""
+    hosts = (host for host in snapshot.hosts if snapshot.real_workers or host not in snapshot.workers)
+    problems = {host: problem for host in hosts if (problem := snapshot.hosts[host].get("runtime"))}
+    yield from _grouped_finding(
+        "containerd",
+        {host: f"{problem[0].upper()}{problem[1:]}." for host, problem in problems.items()},
+        "No container can start on {who}.",
+        "No container can start on {count} hosts: {who}.",
+        "Install the packages containerd and runc. If their shim is too new, start Warren with --external-containerd.",
+    )
 
 
 FIREWALLS = "Managers keep strangers out"  # shown only if it fails, because most clusters have no firewall of ours
@@ -617,7 +623,8 @@ CHECKS: dict[str, tuple[Check, tuple[str, ...]]] = {
     "Managers keep up, and disks have room": (check_cpu_and_disk, ("hosts", "processes")),
     "Memory is within the guide's limits": (check_memory, ("hosts", "processes")),
     "Containers are placed and run": (check_scheduling, ("cluster",)),
-    "Hosts run what Warren reports": (check_container_records, ("hosts", "cluster")),
+    "Hosts can run containers": (check_runtimes, ("hosts",)),
+    "Hosts run what Warren reports": (check_container_records, ("hosts", "cluster", "containers")),
     "Metrics and profiles are available": (check_endpoints, ("hosts", "processes")),
 }
 
@@ -629,7 +636,7 @@ def diagnose(snapshot: ClusterSnapshot) -> dict[str, list[DiagnosticFinding]]:
 
 
 def missing_data(snapshot: ClusterSnapshot) -> dict[str, str]:
-    """Map each kind of data that could not be collected ("hosts", "processes" or "cluster") to the reason."""
+    """Map each kind of data that could not be collected to the reason. CHECKS names the kinds."""
     by_predicate: dict[str, list[str]] = {}
     for trouble in _troubles(snapshot):
         by_predicate.setdefault(trouble.predicate, []).extend(trouble.hosts)
@@ -637,7 +644,9 @@ def missing_data(snapshot: ClusterSnapshot) -> dict[str, str]:
         not_inspected = f"{_is_are(snapshot.uninspected)} not inspected with warren_load_endpoint"
         by_predicate[not_inspected] = list(snapshot.uninspected)
     stopped = [row["name"] for _host, row in snapshot.expected_processes() if not row["pid"]]
+    unasked = [host for host, evidence in snapshot.hosts.items() if (evidence.get("containers") or {}).get("unasked")]
     reasons = {
+        "containers": f"the login on {_names(unasked)} lacks root or the program ctr" if unasked else "",
         "hosts": " and ".join(f"{folded(hosts, MAX_NAMES)} {predicate}" for predicate, hosts in by_predicate.items()),
         "processes": f"{_names(stopped)} {'was' if len(stopped) == 1 else 'were'} not found" if stopped else "",
         "cluster": "the cluster does not answer" if snapshot.cluster.get("msg") else "",

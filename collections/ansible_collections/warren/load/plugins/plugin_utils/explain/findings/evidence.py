@@ -21,6 +21,7 @@ from ...measure.faults import fault_episodes
 from ...results import node_logs
 from ...results.model import FindingRow, Results
 
+PLAN = "plan"  # the id of a warning that the plan gave before the load
 MAX_HOSTS_NAMED = 5  # the maximum number of hosts that are named in findings of one kind
 
 # The playbooks that a finding can offer. report/command.py makes a command of each, for the reader's shell.

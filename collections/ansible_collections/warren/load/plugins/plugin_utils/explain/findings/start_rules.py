@@ -23,9 +23,7 @@ _FILTER = "grep -iE 'fail.*(pull|creat|start|mount|prepar)' | tail"
 _NOT_KEPT = {"terminal": "the terminal {}", "pipe": "a pipe", "discarded": "/dev/null"}
 # Keyed by containerd's error text. Warren embeds only the daemon, version 1.7, which uses the host's shim and runc.
 _SHIM_REMEDIES = {
-    "binary not installed": (
-        "Install containerd and runc on the worker's host, and start Warren with --external-containerd."
-    ),
+    "binary not installed": "Install the packages containerd and runc on the worker's host, for their shim.",
     "unsupported shim version": (
         "The host's shim is too new for the containerd that Warren embeds: start Warren with --external-containerd."
     ),

@@ -537,7 +537,7 @@ def _containerd_outages(watches: dict[str, Watch], cleanups: list[Removal]) -> l
         for host, watch in watches.items()
         for start, end, reason in watch.silent
     ]
-    listed_hosts = {row.host for row in rows}
+    listed_hosts = {row.host for row in rows} | {host for host, watch in watches.items() if watch.ended_with_node}
     return rows + [
         ContainerdOutage(host=result.item.host, seconds=None, reason=result.silent or str(result.msg or "unknown"))
         for result in cleanups

@@ -151,8 +151,7 @@ class Waits:
 
     def _cpu_use(self, window: Span) -> float | None:
         """Return the cores that the process used in a window, or None if that was not sampled."""
-        points = [point for point in self._cpu if window[0] <= point[0] <= window[1]]
-        return (points[-1][1] - points[0][1]) / (points[-1][0] - points[0][0]) if points[1:] else None
+        return counters.rate([point for point in self._cpu if window[0] <= point[0] <= window[1]])
 
 
 def manager_waits(resources: Resources, uncertainties: Mapping[str, float]) -> dict[str, Waits]:

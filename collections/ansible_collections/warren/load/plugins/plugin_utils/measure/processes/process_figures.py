@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils.node.processes.targets import CONTAINERD
 from ....module_utils.node.sampler.resource_sampling import PAGE
 from ....module_utils.node.sampler.sampler import FILES, LOG_SOURCE
 from ....module_utils.records.audit import Disturbance
@@ -24,6 +25,7 @@ from ....module_utils.text.units import pluralize, truncate_list
 from ...display.host_names import folded
 from .cpu_shortage import delay, most_delayed, small_host
 
+IN_HYBRID_NODE = "the worker is part of a hybrid node, whose memory counts as the manager's"
 SLACK = 3.0  # seconds at the load's start and end that may go unsampled, due to sample timing
 
 
@@ -34,7 +36,7 @@ class _Samples:
     """The rows that the samplers returned, and what is missing from them."""
 
     def __init__(self) -> None:
-        self.rows: dict[str, list[ProcessRow]] = {"manager": [], "worker": [], "other": []}
+        self.rows: dict[str, list[ProcessRow]] = {"manager": [], "worker": [], CONTAINERD: [], "other": []}
         self.samplers: list[SamplerRow] = []
         self.unavailable: list[str] = []
         self.unreadable: list[Unreadable] = []
@@ -98,6 +100,7 @@ def merge_sampler_results(
     resources = Resources(
         managers=samples.rows["manager"],
         workers=samples.rows["worker"],
+        containerds=samples.rows[CONTAINERD] or ABSENT,
         others=samples.rows["other"],
         sampler=samples.samplers,
         unavailable=samples.unavailable,
@@ -111,8 +114,14 @@ def merge_sampler_results(
     manager_count, worker_count = max(managers, samples.expected_count("manager")), samples.expected_count("worker")
     resources.manager_rss_max = _highest_memory_peak(resources.managers, manager_count, "manager", sampled_share)
     resources.worker_rss_max = _highest_memory_peak(resources.workers, worker_count, "worker", sampled_share)
+    if not resources.workers and worker_rows(resources):
+        resources.worker_rss_max = Figure(value=None, unit="MB", unjudged=IN_HYBRID_NODE)
+    if containerds := resources.containerds:
+        resources.containerd_rss_max = _highest_memory_peak(containerds, len(containerds), CONTAINERD, sampled_share)
+        sums = [row | ProcessRow(rss_peak=row.node_rss_peak) for row in containerds if row.node_rss_peak]
+        resources.node_rss_max = _highest_memory_peak(sums, len(containerds), "node", sampled_share)
     resources.container_memory = _container_memory_peak(nodes)
-    exited_count = sum(bool(row.ended or row.restarts) for row in nodes)
+    exited_count = sum(bool(row.ended or row.restarts) for row in resources.of_build)
     coverage = _coverage(_count_watched(resources), manager_count + worker_count, "process", sampled_share)
     resources.ended = Figure(value=exited_count, unit="processes") | coverage if nodes else NULL
     resources |= _log_totals(resources, samples.lost_nodes)
@@ -155,9 +164,11 @@ def _log_totals(resources: Resources, lost_nodes: list[WatchedProcess]) -> Resou
 
 def _growth_figures(samples: _Samples, coverage: Figure) -> Resources:
     """Return each resource's highest growth rate, with ``coverage`` added. Note in ``samples`` what is unknown."""
-    memory = [(row.name, row.growth.rate) for row in samples.nodes]
+    containerds = samples.rows[CONTAINERD]
+    memory = [(row.name, row.growth.rate) for row in (*samples.nodes, *containerds)]
     memory += [(process.name, Figure()) for process in samples.lost_nodes]
     open_files = _count_rates(samples, "open files", lambda row: row.open_files, lambda row: row.open_files_growth)
+    open_files += [(row.name, row.open_files_growth) for row in containerds if row.open_files is not None]
     goroutines = _count_rates(samples, "goroutines", lambda row: row.goroutines, lambda row: row.goroutines_growth)
 
     def highest(label: str, rates: Rates) -> Figure:

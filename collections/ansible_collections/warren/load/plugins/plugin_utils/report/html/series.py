@@ -158,7 +158,7 @@ class ChartedRun:
     @property
     def processes(self) -> list[ProcessRow]:
         """Each process's summary in results.json. A killed run may have none."""
-        return [*self.measurements.resources.nodes, *self.measurements.resources.others]
+        return [*self.measurements.resources.of_build, *self.measurements.resources.others]
 
     def _sampler_files(self, stem: str) -> list[SamplerFile]:
         shifts = {host_label(host): offset.correction for host, offset in self._clocks.offsets.items()}

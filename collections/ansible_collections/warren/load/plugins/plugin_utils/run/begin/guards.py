@@ -79,7 +79,7 @@ def _unwatched_containers(run: Run) -> Iterator[str]:
     if hosts := run.nodes.unwatched:
         yield (
             f"The containers on {truncate_list(hosts, 3)} are not watched, and any that Warren forgets will stay: that "
-            "needs root, the program ctr and a containerd that answers."
+            "needs root and the program ctr."
         )
 
 

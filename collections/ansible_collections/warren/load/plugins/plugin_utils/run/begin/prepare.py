@@ -10,15 +10,17 @@ import datetime
 import typing as t
 
 from ....module_utils.judge.rows import ObjectiveError
+from ....module_utils.records.host_report import EMBEDDED, EXTERNAL
 from ....module_utils.text.host_trouble import by_reason
 from ....module_utils.text.units import truncate_list
 from ...ansible_glue.shell import split_error
 from ...display.host_names import folded
+from ...measure import tested_nodes
 from ...phases import phase_of
 from ...phases.step import RunOptions
 from ...plan.plan import Plan, Profiling
 from ...plan.schedule import Schedule
-from ...report.wording import build_text
+from ...report.wording import CONTAINERDS, build_text
 from ...results.model import TestedProgram
 from ...results.plain_data import plain
 from ...results.results_error import ResultsError
@@ -184,6 +186,8 @@ def _plan(run: Run) -> None:
         real_workers=run.workers.real if run.workers.mixed else 0,
         results_path=identity["results_path"],
         build=build_text(_program(run)),
+        hybrid_nodes=tested_nodes.hybrid_count(run.tested["reports"]),
+        containerd=CONTAINERDS.get(_containerd(run), ""),
         profiling=_profiling(run),
         given_notes=[str(plain(note)) for note in _notes(run)],
     )
@@ -203,6 +207,13 @@ def _program(run: Run) -> TestedProgram:
     return CollectedMeasurements(run).program
 
 
+def _containerd(run: Run) -> str:
+    """Return which containerd the nodes have. In check mode, that is the one that they would get."""
+    if run.check_mode and run.settings["ours"] and not run.settings["simulated"]:
+        return EMBEDDED if survey.embedded_containerd(run) else EXTERNAL
+    return run.containerd
+
+
 def _profiling(run: Run) -> Profiling:
     kinds = [process["kind"] for profiler in run.settings["profilers"] for process in profiler["processes"]]
     if not run.settings["profile"]:
@@ -219,6 +230,7 @@ def _notes(run: Run) -> list[str]:
     settings, preflight = run.settings, run.state.preflight
     plan_notes = [
         *settings.get("_notes", []),
+        *tested_nodes.warnings(run.tested["reports"]),
         *foreign_services.warnings(run),
         *run_notes.foreign_service_notes(run),
         *run_notes.resume_notes(run),

@@ -14,6 +14,7 @@ import contextlib
 from pathlib import Path
 
 from ....module_utils.api.known_defects import MANAGER_JOIN
+from ....module_utils.node.processes import embedded
 from ....module_utils.text.units import truncate_list
 from ...ansible_glue.command_line import typed, with_settings
 from ...deploy import program_sources
@@ -70,6 +71,8 @@ def survey(run: Run, host: StageHost) -> None:
         clauses = list(start_settings.differences(expected, labels))
         if labels.get("loop_disk"):
             clauses.append("its data on the loop device of a run with the fault `power_loss`")
+        if labels.get(embedded.LABEL) and run.settings["external_containerd"]:
+            clauses.append("the embedded containerd instead of the host's")
         if process["kind"] != "other":
             clauses += builds.differences(process, labels, _wanted_build(run, report.get("host", {}).get("arch", "")))
         is_ours, is_kept = bool(labels), labels.get("run") != "yes"
@@ -112,14 +115,25 @@ def given_files(run: Run) -> dict[str, dict[str, str]]:
     source = run.settings["binary"]
     if source not in run.state.builds:
         with contextlib.suppress(program_sources.SourceError, OSError):  # role binary reports these errors
-            run.state.builds[source] = program_sources.find(
+            files = program_sources.find(
                 source,
                 run.variables.get("warren_load_binary_sha256") or None,
                 Path(run.settings["programs_dir"]),
                 program_sources.open_release,
                 run.check_mode,
             )
+            run.state.builds[source] = {
+                architecture: file | {"containerd": embedded.version_in(file["path"])}
+                for architecture, file in files.items()
+            }
     return run.state.builds.get(source, {})
+
+
+def embedded_containerd(run: Run) -> str:
+    """Return the version of the containerd in this host's build, or "" if its nodes are not to use one."""
+    if run.settings["external_containerd"] or not run.settings["binary"]:
+        return ""
+    return min((file.get("containerd", "") for file in given_files(run).values()), default="")
 
 
 def decide(run: Run, _host: StageHost) -> None:

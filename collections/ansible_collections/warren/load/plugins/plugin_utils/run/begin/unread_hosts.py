@@ -113,14 +113,13 @@ def _idle_workers(run: Run, excused: Collection[str]) -> str:
 
 
 def _unwatched_containers(run: Run) -> str:
-    """Return a refusal if the scenario ends containers, and a listed host cannot show that they stop."""
+    """Return a refusal if the run needs ctr on a listed host that lacks it."""
     ends_containers = run.settings["failing"] or any(phase in run.schedule.phases for phase in _ENDING_CONTAINERS)
-    if not (ends_containers and run.nodes.unwatched):
+    pulls = run.settings["pull_before"] and not run.settings["endpoint"]
+    if not ((ends_containers or pulls) and run.nodes.unwatched):
         return ""
-    problem = (
-        f"This scenario checks that containers end, but those on {truncate_list(run.nodes.unwatched, 3)} cannot be "
-        "watched: that needs root, the program ctr and a containerd that answers."
-    )
+    need = "This scenario checks that containers end" if ends_containers else "The run is to pull the images beforehand"
+    problem = f"{need}, but on {truncate_list(run.nodes.unwatched, 3)} it lacks root or the program ctr."
     return _with_remedy(run, problem, run.nodes.unwatched)
 
 

@@ -20,7 +20,7 @@ from ....module_utils.text.masking import NOTHING_KNOWN, Secrets
 from ...ansible_glue.shell import split_error
 from ...explain.families import histories
 from ...explain.families.findings import find
-from ...explain.findings.evidence import FROM_ERROR, Finding
+from ...explain.findings.evidence import FROM_ERROR, PLAN, Finding
 from ...measure.calls import condensing
 from ...measure.calls.replay import Replay
 from ...measure.clocks import Clocks
@@ -172,22 +172,26 @@ def with_failed_report(options: ReportOptions, error: str) -> ReportOptions:
 
 
 def _findings(document: Results, duration: float | None, notes: list[str], secrets: Secrets) -> list[FindingRow]:
-    """Return the findings of the rules, followed by those of the given ``notes`` that say something new."""
+    """Return the findings of the rules, and those of the given ``notes`` and the plan's warnings that are new."""
     findings = [offered(finding, document["run"]).row() for finding in find(document)]
     if duration is not None and duration < 0:
         findings.insert(0, _clock_set_back(-duration))
     known_sentences = {finding["sentence"] for finding in findings}
-    for text in notes:
+    plan_warnings = document["plan"].get("warnings", ())
+    for name, severity, text in (
+        *(("given", "note", text) for text in notes),
+        *((PLAN, "warning", text) for text in plan_warnings),
+    ):
         note, command = split_error(plain(str(text), secrets=secrets).strip())
         sentence = note.rstrip(".") + "."
         if sentence in known_sentences:
             continue
         known_sentences.add(sentence)
         if command:
-            findings.append(Finding("given", "note", sentence, advice="Run", command=command, offer=FROM_ERROR).row())
+            findings.append(Finding(name, severity, sentence, advice="Run", command=command, offer=FROM_ERROR).row())
         else:
-            findings.append({"id": "given", "severity": "note", "sentence": sentence, "because": ""})
-    return findings
+            findings.append({"id": name, "severity": severity, "sentence": sentence, "because": ""})
+    return sorted(findings, key=lambda finding: finding["severity"] == "note")
 
 
 def _histories(

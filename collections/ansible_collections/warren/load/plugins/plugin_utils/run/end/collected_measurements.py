@@ -142,11 +142,12 @@ class CollectedMeasurements:
         )
 
     def container_hosts(self) -> list[str]:
-        """Return the watched hosts of containers. Behind an endpoint, add the real workers that they do not cover."""
+        """Return the hosts of containers. Behind an endpoint, add the real workers that they do not cover."""
         run, watched_hosts = self._run, self._run.settings["container_hosts"]
         ready = self.preflight.get("workers_ready", []) if run.listed and watched_hosts else []
         real_nodes = (node for node in ready if count_workers(run.settings, [node]).real)
-        return [*watched_hosts, *(node for node in real_nodes if run.nodes.hosts.get(node) not in watched_hosts)]
+        hosts = [*watched_hosts, *run.nodes.unwatched]
+        return [*hosts, *(node for node in real_nodes if run.nodes.hosts.get(node) not in hosts)]
 
     def required_workers(self) -> list[str]:
         """Return the workers that were ready at the start, except hollow fleets and excused unreachable hosts."""

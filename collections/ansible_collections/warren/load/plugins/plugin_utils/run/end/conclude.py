@@ -16,6 +16,7 @@ from ....module_utils.records.run_names import seed_of
 from ....module_utils.records.shapes import load
 from ....module_utils.text.units import truncate_list
 from ...display.bugs import BUGS, bug_message
+from ...measure import tested_nodes
 from ...phases import PHASES
 from ...results.model import Environment
 from .. import abort, interruption
@@ -101,6 +102,7 @@ def _start_objectives(run: Run, start: Iterable[str]) -> Objectives:
 
 def _environment(run: Run, collected: CollectedMeasurements) -> Environment:
     settings, preflight = run.settings, collected.preflight
+    voters = preflight.get("voters", ())
     environment = {
         "program": collected.program,
         "hosts": run.tested["hosts"],
@@ -110,6 +112,9 @@ def _environment(run: Run, collected: CollectedMeasurements) -> Environment:
         "hollow_workers": max(run.workers.hollow, settings["hollow_workers"] + len(settings["hollow_hosts"])),
         "generator": run.host,
         **({"generators": run.generators} if len(run.generators) > 1 else {}),
+        **({"containerd": run.containerd} if run.containerd else {}),
+        **({"hybrid_nodes": hybrids} if (hybrids := tested_nodes.hybrid_count(run.tested["reports"])) else {}),
+        **({"managers_wanted": wanted} if 0 < len(voters) < (wanted := settings["_managers_wanted"]) else {}),
         "costs": run.costs,
         "clock_factor": settings["clock_factor"],
         **({"reproduces": settings["_reproduces"]} if settings["_reproduces"] else {}),

@@ -44,6 +44,7 @@ def annotate_peaks(resources: Resources, measurements: Measurements) -> Resource
         worker_rss_max=highest("worker", resources.worker_rss_max, resources.workers),
         managers=list(map(with_peaks, resources.managers)) or ABSENT,
         workers=list(map(with_peaks, resources.workers)) or ABSENT,
+        containerds=list(map(with_peaks, resources.containerds)) or ABSENT,
         others=list(map(_without_series, resources.others)) or ABSENT,
     )
 

@@ -79,10 +79,8 @@ def runtimes_to_clean(run: Run) -> dict[str, Runtime]:
 
 def stop_watching(run: Run, host: StageHost) -> Result:
     """Stop the sampler and the profiler that an earlier run left on this host. Without this, they end at a timeout."""
-    if run.host in run.nodes.unwatched and run.host not in run.nodes.runtimes:
-        host.warn(
-            f"The containers on {run.host} cannot be removed: that needs root, ctr and a containerd that answers."
-        )
+    if run.host in run.nodes.unwatched:
+        host.warn(f"The containers on {run.host} cannot be removed: that needs root and the program ctr.")
     samplers = (*run.settings["samplers"], *run.settings["_read_only"])
     folders = dict.fromkeys(sampler["dir"] for sampler in samplers if sampler["host"] == run.host)
     # Look beside every sampler: the list of profilers depends on settings, such as the binary, that a cleanup may lack.
@@ -211,10 +209,15 @@ def _sampler_arguments(run: Run, sampler: SamplerConfig, images: list[str]) -> d
         "scrape": 5 * float(interval),
         "images": images,
         "_sockets": runtime["sockets"] if (runtime := run.nodes.runtimes.get(sampler["host"])) else None,
+        "_for_trends": "capacity" in run.schedule.phases or run.schedule.steady_seconds >= _shortest_trend(run) or None,
         "_read_only": bool(run.read_only_hosts) or None,
         "_resumes": bool(run.settings["resume"]) or None,
         "processes": processes,
     }
+
+
+def _shortest_trend(run: Run) -> float:
+    return float(run.variables.get("_load_shortest_trend", SHORTEST_TREND))  # tests cannot wait that long
 
 
 def _profiler_arguments(run: Run, profiler: ProfilerConfig) -> dict[str, object]:
@@ -253,12 +256,12 @@ def collect(run: Run, host: StageHost, name: str) -> None:
     removal = _container_removal(run, name)
     has_plan = run.state.plan is not None  # a rejected run has no plan, and no data is fetched for it
     steady_from, steady_to = _steady_load(run)
-    stop_sampler = {
+    stop_sampler: dict[str, object] = {
         "state": "stopped",
         "label": name,
         "steady_from": run.clocks.to_host(name, steady_from),
         "steady_to": run.clocks.to_host(name, steady_to),
-        "shortest": run.variables.get("_load_shortest_trend", SHORTEST_TREND),  # tests cannot wait that long
+        "shortest": _shortest_trend(run),
         **({"run_id": run.id, "fetch_to": str(run.samples_dir)} if has_plan else {}),
     }
     if any("stats_file" in process for sampler in samplers for process in sampler["processes"]):

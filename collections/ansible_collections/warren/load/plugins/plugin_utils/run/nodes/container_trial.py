@@ -18,6 +18,7 @@ from ....module_utils.judge.blame import NO_CONTAINERS
 from ....module_utils.node.system import namespaces
 from ....module_utils.records.audit import BedFailure, StepAudit
 from ....module_utils.records.step import StepRecord
+from ...paths import COLLECTION
 from ...report.wording import sentence
 from ...settings.cluster_facts import SLEEP_IMAGE
 from ..run import Run
@@ -25,6 +26,7 @@ from ..stage_host import StageError, StageHost
 from ..state import Result, Trial
 
 PULL_TIMEOUT = 60.0
+CONFIG = f"{COLLECTION}/roles/containerd/files/containerd.toml"
 _FAILURE = "this machine cannot start a container, even without Warren"
 _NO_SLEEP = (
     "The sandbox's image is made of this machine's /bin/sh and /bin/sleep, and its container ends at once, even "
@@ -43,7 +45,7 @@ def start(run: Run, host: StageHost) -> None:
     """Start and remove the container. Raises StageError."""
     if not is_needed(run):
         return
-    result = host.call("_containers", {"_try": run.settings["images"][0], "patience": PULL_TIMEOUT})
+    result = host.call("_containers", {"_try": run.settings["images"][0], "_config": CONFIG, "patience": PULL_TIMEOUT})
     if not result.get("failed"):
         run.state.container_trials[run.host] = Trial(error=None, obstacle=None)
         return

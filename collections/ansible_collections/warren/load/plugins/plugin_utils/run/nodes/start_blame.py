@@ -65,6 +65,7 @@ def record(run: Run, result: Result, *, is_worker: bool = False) -> None:
             code=result.get("returncode"),
             log=result.get("log_tail", []),
             full_disk=bool(result.get("_full_disk")),
+            embedded_containerd=bool(run.variables.get("containerd_embedded", {}).get("_can_embed")),
         )
 
 
@@ -213,7 +214,8 @@ def _facts_of_failure(run: Run, failure: FailedStart) -> Fact:
     last_words = "\n".join([*errors, *log[-1:]])
     words, has_no_reply = f"{observed['text']}\n{last_words}", kind in (symptoms.TIMED_OUT, symptoms.NO_CONNECTION)
     quotes_reply = _HANDLER_ERROR in last_words or any(map(from_message, log[-LOG_LINES:]))
-    runs_containers = failure["is_worker"] or run.settings["_hybrid"]
+    # An embedded containerd is part of the build.
+    needs_containerd = (failure["is_worker"] or run.settings["_hybrid"]) and not failure.get("embedded_containerd")
     return blame.holding(
         {
             Fact.DISK_FULL: failure.get("full_disk"),
@@ -230,7 +232,7 @@ def _facts_of_failure(run: Run, failure: FailedStart) -> Fact:
             Fact.LACK_OF_RESOURCE: _RESOURCE.search(words),
             Fact.SYSTEM_ERROR: _SYSTEM.search(words),
             Fact.ADDRESS_ERROR: _ADDRESS.search(words),
-            Fact.CONTAINERD_ERROR: runs_containers and any("containerd" in line for line in errors),
+            Fact.CONTAINERD_ERROR: needs_containerd and any("containerd" in line for line in errors),
             Fact.OVERLOADED: observed["load"] > MAX_LOAD,
             Fact.TRIAL_PASSED: trial and trial["error"] is None,
         }

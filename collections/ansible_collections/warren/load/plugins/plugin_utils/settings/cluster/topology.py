@@ -16,6 +16,7 @@ from ....module_utils.node.processes import isolation
 from ....module_utils.node.state import state_folder
 from ....module_utils.records import limits
 from ....module_utils.text.untrusted import displayable_url
+from ...ansible_glue.command_line import with_settings
 from ...deploy.program_sources import ARCH_PLACEHOLDER, dialect_of, is_url
 from ..fixed_defects import fixed_defects
 from ..model import Fleet, ManagerConfig, RunningNode, Scale
@@ -84,9 +85,9 @@ class ClusterTopology:
         # A reproducer must try what a run would refuse or avoid if it assumed the defect.
         self.fixed = list(dict.fromkeys(filter(None, (*fixed_defects(public), surroundings.reproduces))))
         self._can_join = self._managers_can_join()
-        self.single_manager = not self._can_join and self._starts_with_tls()
+        self._start_dialect = self._dialect_to_start()
+        self.single_manager = not self._can_join and self._start_dialect == "containers"
         self.default_managers: int = self.scale["managers"] if self.embedded else len(self.inventory)
-        self.too_few_cpus = self._has_too_few_cpus()
         self.hosts = self.inventory[: self._manager_count()]
         self.dialect = self._dialect()
         self.tls_files = [name for name in TLS_FILES if public.get(name, "")]
@@ -106,7 +107,7 @@ class ClusterTopology:
         self.hollow_hosts = [host for host, kind in self.kinds.items() if kind == "hollow"]
 
         # These must not keep a cluster from being inspected or stopped.
-        self.start_errors = [*self._join_errors(), *self._tls_errors(), *self._process_errors()]
+        self.start_errors = [*self._join_errors(), *self._cpu_errors(), *self._tls_errors(), *self._process_errors()]
         public.errors += [*self._errors(), *self.start_errors]
 
     @property
@@ -135,18 +136,10 @@ class ClusterTopology:
         return folders.cluster_dir_on(self.public, self.around, self.name, host)
 
     def notes(self) -> list[str]:
-        """Return a note for the user if the default number of managers was reduced to suit the program or machine."""
-        if self.public.given("managers") is not None or self.default_managers <= 1:
+        """Return a note for the user if the default number of managers was reduced to suit the program."""
+        if self.public.given("managers") is not None or self.default_managers <= 1 or not self.single_manager:
             return []
-        start = f"Using 1 manager instead of {self.default_managers}"
-        if self.single_manager:
-            return [f"{start}. {self.why_one_manager}"]
-        if self.too_few_cpus and len(self.hosts) == 1:
-            return [
-                f"{start}: at this scale each needs a CPU, and this machine has {self.around.cpus}. To override this, "
-                f"set warren_load_managers={self.default_managers}."
-            ]
-        return []
+        return [f"Using 1 manager instead of {self.default_managers}. {self.why_one_manager}"]
 
     def _group(self, name: str) -> list[str]:
         return list(self.around.groups.get(name, []))
@@ -258,24 +251,32 @@ class ClusterTopology:
         # A sandbox in which several managers run has shown that they can join.
         return sum(node["labels"].get("role") == "manager" for node in self.running) > 1
 
-    def _starts_with_tls(self) -> bool:
-        """Return whether we start this cluster, and in the dialect `containers`."""
+    def _dialect_to_start(self) -> str:
+        """Return the dialect in which we start this cluster. It is "" if we do not, or do not know it yet."""
         if not self.ours:
-            return False
+            return ""
         dialect = self.public.get("dialect")
         if dialect == "auto" and self.binary:
             downloads = Path(folders.downloads_dir(self.public, self.around))
             dialect = self._detected_dialect() or dialect_of(self.binary, self.public.given("binary_sha256"), downloads)
-        return bool(dialect == "containers")
+        return "" if dialect == "auto" else str(dialect)
 
-    def _has_too_few_cpus(self) -> bool:
-        """Return whether the machine has too few CPUs for the sandbox's default number of real managers.
+    def _cpu_errors(self) -> t.Iterator[str]:
+        """Yield an error if the machine has too few CPUs for the real managers that a new sandbox gets by default.
 
         Every real manager runs the scheduler's scans, which take most of a CPU at the `medium` scale and above.
         """
         cpus = self.around.cpus if is_controller(self.around, self.generator) else None
-        heavy = self.public.get("scale") in HEAVY and not self.public.get("fault_target")
-        return bool(self.embedded and self.binary and heavy and cpus and cpus < self.default_managers)
+        scale, count = self.public.get("scale"), len(self.hosts)
+        is_chosen = self.public.given("managers") is not None or "managers" in self.running_labels
+        is_heavy = scale in HEAVY and not self.public.get("fault_target")
+        is_real_sandbox = self.embedded and self.binary and self._start_dialect
+        if is_real_sandbox and is_heavy and not is_chosen and cpus and cpus < count:
+            yield (
+                f"The scale {scale} has {count} managers, each of which needs a CPU, and this machine has {cpus:g}: "
+                f"use a larger machine, set warren_load_managers={count} to start them anyway, or test with one:\n"
+                + with_settings(warren_load_managers="1")
+            )
 
     def _detected_dialect(self) -> str:
         """Return the API dialect that the `binary` role detected on the first manager, or "" if it has not run yet."""
@@ -286,11 +287,7 @@ class ClusterTopology:
         available = len(self.inventory)
         if not self.ours:
             return available
-        default = int(
-            self.running_labels.get(
-                "managers", 1 if self.single_manager or self.too_few_cpus else self.default_managers
-            )
-        )
+        default = int(self.running_labels.get("managers", 1 if self.single_manager else self.default_managers))
         count = self.public.get("managers", max(1, default))
         if count > available > 0:
             possible_counts = (

@@ -44,6 +44,6 @@
     - name: Check that no container is left
       ansible.builtin.fail:
         msg: >-
-          {{ 'containerd does not answer: ' ~ load_swept.silent ~ '; start it, and run this playbook again.' if load_swept.silent else
+          {{ 'containerd does not answer: ' ~ load_swept.silent ~ '. ' ~ load_swept['_remedy'] ~ ' Then run this playbook again.' if load_swept.silent else
           '%d containers cannot be removed: check the log of containerd on this host.' | format(load_swept.left + load_orphans.left | default(0)) }}
       when: load_swept.silent != '' or load_swept.left + load_orphans.left | default(0) > 0

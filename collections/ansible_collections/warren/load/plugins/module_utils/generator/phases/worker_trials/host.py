@@ -15,27 +15,18 @@ import os
 import shlex
 import shutil
 import signal
+import tempfile
 import time
 from collections.abc import Sequence
 from pathlib import Path
 
-from ....node.containers import containers
+from ....node.containers import containers, runtimes
 from ....node.netns.resources import CONTAINERD_ROOT
-from ....node.processes import identity, supervision
+from ....node.processes import embedded, embedded_runtime, identity, supervision
 from ....node.system import commands, namespaces, process_program, process_table
 
 # The host's only private folder that can hold the layers of a container.
 EMBEDDED_FOLDER = Path(CONTAINERD_ROOT, "embedded")
-# Warren and its containerd write to these folders, which the host shares with the machine.
-_OWN_FOLDERS = """
-for name in etc opt; do
-    test -d /$name || continue
-    mkdir -p $name $name-work
-    mount -t overlay -o lowerdir=/$name,upperdir=$name,workdir=$name-work overlay /$name || exit
-done
-exec "$@"
-"""
-_EMBEDDED_NAME = b"binaries/containerd-linux-"  # in a build that has a containerd
 KILL_TIMEOUT = 30.0
 
 
@@ -105,7 +96,8 @@ class Worker:
             ready_pattern="Worker is running",
             confirmed_later=True,
         )
-        self.has_own_containerd = bool(process_program.contains(record.pid, (_EMBEDDED_NAME,)))
+        self.has_own_containerd = bool(embedded.version_in(process_program.of(record.pid).readable))
+        self.containerd_socket = runtimes.containerd_socket_of(record.pid)
         self.kills = 0
 
     def has_logged(self, text: str) -> bool:
@@ -134,19 +126,21 @@ class Worker:
         if not self.has_own_containerd:
             program, config = map(shlex.quote, (shutil.which("containerd") or "containerd", containerd_config))
             _write_stand_in(EMBEDDED_FOLDER / data_folder, f'exec {program} "$@" --config {config}')
-        words = [word for word in self._program.argv if word != "--external-containerd"]
-        words[words.index("--data-dir") + 1] = data_folder
-        argv = ["unshare", "--mount", "sh", "-c", _OWN_FOLDERS, "sh", *words]
-        self._start(dataclasses.replace(self._program, argv=argv, chdir=str(EMBEDDED_FOLDER)))
+        argv = [word for word in self._program.argv if word != embedded.EXTERNAL_FLAG]
+        argv[argv.index("--data-dir") + 1] = data_folder
+        labels = self._program.labels | {embedded.LABEL: "yes"}
+        self._start(dataclasses.replace(self._program, argv=argv, labels=labels, chdir=str(EMBEDDED_FOLDER)))
 
     def containerd_arguments_of_manager(self, data_folder: str) -> list[str] | None:
         """Return what the build's `cluster init` gives its containerd, or None. It gets no further than that."""
         folder = EMBEDDED_FOLDER / "manager"
         noted = folder / "arguments"
         _write_stand_in(folder / data_folder, f"printf '%s\\n' \"$@\" > {shlex.quote(str(noted))}; kill -9 $PPID")
-        script = f"cd {shlex.quote(str(folder))} && mount -t tmpfs tmpfs /run || exit\n{_OWN_FOLDERS}"
         command = ["env", f"HOME={folder}", self._program.argv[0], "cluster", "init", "--data-dir", data_folder]
-        commands.run(["unshare", "--mount", "--net", "sh", "-c", script, "sh", *command], KILL_TIMEOUT)
+        with tempfile.TemporaryDirectory(dir=folder) as run_folder:
+            commands.run(
+                ["unshare", "--net", f"--wd={folder}", *embedded_runtime.prefix(run_folder), *command], KILL_TIMEOUT
+            )
         return noted.read_text(encoding="utf-8").splitlines() if noted.exists() else None
 
     def _start(self, program: supervision.SupervisedProgram) -> None:

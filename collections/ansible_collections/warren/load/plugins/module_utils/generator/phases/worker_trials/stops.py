@@ -84,7 +84,9 @@ async def _count_kept(bench: Bench, cases: dict[str, set[str]]) -> None:
     """Count the containers that stay in containerd. Warren learns of an exit from a status check and a heartbeat."""
     ended = {key for ids in cases.values() for key in ids}
     kept = await bench.outlasting(
-        REMOVING, lambda: ended & containerd.container_states(containerd.socket_path()).keys(), extra=RECONCILER_TICK
+        REMOVING,
+        lambda: ended & containerd.container_states(bench.worker.containerd_socket).keys(),
+        extra=RECONCILER_TICK,
     )
     for name, ids in cases.items():
         bench.count(name, ids, kept)

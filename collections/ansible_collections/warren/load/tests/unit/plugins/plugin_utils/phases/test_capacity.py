@@ -289,6 +289,26 @@ def test_the_report_names_what_grows_faster_and_extrapolates():
     assert facts["At 1000 services (extrapolated)"].startswith("manager memory 230 MB (")
 
 
+def test_a_node_is_predicted_with_its_containerd_and_without_the_unpacking():
+    sizes = (50, 100, 150, 200, 250, 300)
+
+    def process(name, memory_at, **more):
+        readings = " ".join(f"{count + 1}:{int(memory_at(count) * 2**20)}" for count in sizes)
+        return {"name": name, "host": "h", "counters": {"rss": readings}, **more}
+
+    def own(count):
+        return 30 + count / 5 + 60 * (count == 50)
+
+    search = answer(*(size(count, memory=own(count)) for count in sizes), predict=1000)
+    resources = {
+        "managers": [process("m", own, unpacked_at=75.0)],
+        "containerds": [process("m's containerd", lambda _count: 47, node="m")],
+    }
+    predicted = with_readings({"capacity": search}, resources, {}).capacity.prediction
+    assert (predicted.memory.value, predicted.manager_node_memory.value) == pytest.approx((230, 277))
+    assert "worker_node_memory" not in predicted
+
+
 def noisy():
     memory = {50: 60.0, 71: 95.0, 100: 52.0, 140: 58.0}
     return answer(*(size(count, memory=used) for count, used in memory.items()), predict=5000)

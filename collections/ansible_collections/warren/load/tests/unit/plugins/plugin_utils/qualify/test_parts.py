@@ -219,7 +219,7 @@ def test_the_part_hybrid_needs_containers_and_a_build_with_that_mode(plan, optio
 
 
 def test_the_hybrid_node_is_alone(plan):
-    found = plan("hybrid", fixed="manager-join", scale="massive")
+    found = plan("hybrid", fixed="manager-join", scale="massive", managers=3)
     assert [setting(found, name)["hybrid"] for name in ("managers", "workers", "repairs")] == [1, 0, None]
     assert len(parts.can_overlap(found, names(found))) <= parts.MAX_AT_ONCE
 

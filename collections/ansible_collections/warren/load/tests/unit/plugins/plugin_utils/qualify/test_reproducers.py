@@ -128,7 +128,8 @@ def test_a_part_that_does_not_run_covers_nothing(plan, declare):
 
 
 def test_no_answer_depends_on_the_load_of_the_user(plan):
-    found = plan(fixed="heartbeats,lost-updates,manager-join", heartbeats="changes", latency_seconds=3, scale="massive")
+    load = {"heartbeats": "changes", "latency_seconds": 3, "scale": "massive", "managers": 3}
+    found = plan(fixed="heartbeats,lost-updates,manager-join", **load)
     assert list(map(found.deciders, found.fixed)) == [["heartbeats"], ["lost-updates"], ["leader-loss"]]
 
 

@@ -45,7 +45,7 @@ def report(name, *processes, machine=None):
     return {
         "host": host,
         "processes": list(processes),
-        "_runtimes": {"foreign": [], "default": "/socket", "usable": True},
+        "_runtimes": {"foreign": [], "default": "/socket", "usable": True, "answers": True},
     }
 
 

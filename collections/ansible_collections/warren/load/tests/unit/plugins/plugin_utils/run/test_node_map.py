@@ -25,9 +25,9 @@ def process(name, kind, node, socket=SOCKET, **other):
 HYBRID, WORKER = process(BOSS, "manager", "alpha"), process(HAND, "worker", "beta")
 
 
-def report(name, *processes, foreign=(), usable=True, **facts):
+def report(name, *processes, foreign=(), usable=True, answers=True, **facts):
     host = {"name": name, "machine": name, "process_space": name, "disk_path": "/state", "memory_available": 9000}
-    runtimes = {"foreign": list(foreign), "default": SOCKET, "usable": usable}
+    runtimes = {"foreign": list(foreign), "default": SOCKET, "usable": usable, "answers": answers}
     return {"host": host | facts, "processes": list(processes), "_runtimes": runtimes}
 
 
@@ -69,7 +69,7 @@ def test_a_hybrid_manager_is_watched_and_cleaned_through_its_own_containerd(insp
 
 @pytest.mark.parametrize(("role", "cleaned"), [("hollow-worker", []), ("worker", [HAND])])
 def test_a_cleanup_expects_no_containerd_beside_a_hollow_worker(inspected, role, cleaned):
-    run = derived(inspected(report(HAND, process(HAND, "worker", "beta", labels={"role": role}), usable=False)))
+    run = derived(inspected(report(HAND, process(HAND, "worker", "beta", labels={"role": role}), answers=False)))
     assert list(watch.runtimes_to_clean(run)) == cleaned
 
 
@@ -80,7 +80,7 @@ def test_a_run_without_the_binary_knows_a_hollow_worker_by_its_pid_file(inspecte
 
 def test_a_manager_beside_a_hollow_worker_needs_no_containerd_either(inspected):
     nodes = process(HAND, "manager", "alpha", ""), process(HAND, "worker", "beta", labels={"role": "hollow-worker"})
-    assert list(watch.runtimes_to_clean(derived(inspected(report(HAND, *nodes, usable=False))))) == []
+    assert list(watch.runtimes_to_clean(derived(inspected(report(HAND, *nodes, answers=False))))) == []
 
 
 @pytest.mark.parametrize(("answer", "undoes"), [({"_found": []}, False), ({"unreachable": True}, True)])
@@ -243,6 +243,13 @@ def test_cleanup_warns_of_containers_that_it_cannot_reach(inspected, usable):
     tasks("stop_watching", inventory_hostname=BOSS)
     expected = [] if usable else [f"The containers on {BOSS} cannot be removed"]
     assert [warning.partition(":")[0] for warning in tasks.host.warnings] == expected
+
+
+@pytest.mark.parametrize(("host", "node"), [(HAND, WORKER), (BOSS, HYBRID)])
+def test_a_host_without_ctr_is_not_asked_and_one_with_a_silent_containerd_is(inspected, host, node):
+    without_ctr = derived(inspected(report(host, node, usable=False)))
+    assert host not in [*without_ctr.settings["container_hosts"], *watch.runtimes_to_clean(without_ctr)]
+    assert host in derived(inspected(report(host, node, answers=False))).settings["container_hosts"]
 
 
 def test_a_service_that_the_user_created_during_the_run_keeps_its_stopped_containers(inspected):

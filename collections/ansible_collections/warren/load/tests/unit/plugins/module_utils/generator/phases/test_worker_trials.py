@@ -48,6 +48,7 @@ class Warren:
         self.relay = types.SimpleNamespace(image="relayed", lookups=0, is_open=asyncio.Event())
         self.has_image = self.is_pulling = False
         self.pulled_for = set()
+        self.containerd_socket = "/socket"
         self.has_own_containerd = "own containerd" in flaws
 
     def advance(self):

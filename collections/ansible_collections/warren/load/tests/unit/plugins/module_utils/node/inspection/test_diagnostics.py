@@ -80,11 +80,18 @@ def test_of_others_only_the_port_is_told() -> None:
     assert "5432" not in told
 
 
-def test_embedded_containerd_counts(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(containerd, "SOCKETS", (str(tmp_path / "embedded"), str(tmp_path / "external")))
-    assert not diagnostics.inspect_host([], str(tmp_path))["containerd"]
-    (tmp_path / "embedded").touch()
-    assert diagnostics.inspect_host([], str(tmp_path))["containerd"]
+@pytest.mark.parametrize(
+    ("folder", "remedy"), [("warren-containerd", "Restart the node"), ("containerd", "the host's")]
+)
+def test_the_advice_names_the_containerd_that_is_down(tmp_path, monkeypatch, folder, remedy):
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    assert remedy in diagnostics._container_counts({str(tmp_path / folder / "containerd.sock")})["remedy"]
+
+
+def test_a_host_without_ctr_has_no_silent_containerd(monkeypatch):
+    monkeypatch.setenv("PATH", "")
+    monkeypatch.setattr(containerd, "is_listening", lambda _address: True)
+    assert diagnostics._container_counts({"/socket"}) == {"unasked": True}
 
 
 @pytest.mark.parametrize(

@@ -35,8 +35,8 @@ HEALTHY: dict[str, Any] = {
     "workers": ["w1", "w2"],
     "hosts": {
         "m1": {"processes": [process("m1", "manager")], "ports": {"9090": "ours"}, "disk_free": 9 << 30},
-        "w1": {"processes": [process("w1", "worker")], "disk_free": 9 << 30, "containerd": True},
-        "w2": {"processes": [process("w2", "worker")], "disk_free": 9 << 30, "containerd": True},
+        "w1": {"processes": [process("w1", "worker")], "disk_free": 9 << 30},
+        "w2": {"processes": [process("w2", "worker")], "disk_free": 9 << 30},
     },
     "cluster": {
         "leader": "m1",
@@ -74,7 +74,7 @@ def row(picture: dict[str, Any], host: str) -> dict[str, Any]:
 def test_a_healthy_cluster() -> None:
     assert found(lambda picture: None) == []
     assert "✗" not in said()
-    assert said().count("✓") == 9
+    assert said().count("✓") == 10
 
 
 def test_what_could_not_be_seen_is_not_said_to_be_well() -> None:
@@ -182,7 +182,7 @@ CASES: dict[str, tuple[Any, str, str, str]] = {
         "must keep running",
     ),
     "silent containerd": (
-        lambda p: p["hosts"]["w1"].update(containers={"silent": "connection refused"}),
+        lambda p: p["hosts"]["w1"].update(containers={"silent": "connection refused", "remedy": "Start containerd."}),
         "containerd",
         "containerd on w1 does not answer",
         "Start containerd",
@@ -233,10 +233,10 @@ CASES: dict[str, tuple[Any, str, str, str]] = {
         "another port",
     ),
     "bare host": (
-        lambda p: p["hosts"]["w1"].update(containerd=False),
+        lambda p: p["hosts"]["w1"].update(runtime="it lacks runc"),
         "containerd",
-        "w1 is without containerd",
-        "hollow",
+        "No container can start on w1",
+        "Install the packages",
     ),
 }
 

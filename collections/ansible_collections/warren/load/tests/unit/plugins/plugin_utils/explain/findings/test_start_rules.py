@@ -17,9 +17,9 @@ from ansible_collections.warren.load.tests.support.json_arguments import taking_
     [
         (
             'runtime "io.containerd.runc.v2" binary not installed "containerd-shim-runc-v2"',
-            "Install containerd and runc",
+            "Install the packages containerd and runc",
         ),
-        ("start failed: unsupported shim version (3): not implemented", "too new"),
+        ("start failed: unsupported shim version (3): not implemented", "too new for the containerd that Warren embeds: start Warren with --external-containerd"),
     ],
 )
 def test_a_missing_or_unsupported_shim_has_its_remedy(reason, remedy):
@@ -27,7 +27,6 @@ def test_a_missing_or_unsupported_shim_has_its_remedy(reason, remedy):
     failed = {"is_cause": True, "started": 0, "expected": 3, "attempts": 9, "reasons": reasons}
     (advice,) = (finding.advice for finding in find({"measurements": {"failed_starts": failed}}) if finding.advice)
     assert remedy in advice
-    assert advice.endswith("with --external-containerd.")
 
 
 LOG = {"name": "w1", "read": False, "output": "file", "place": "/var/log/my warren.log"}

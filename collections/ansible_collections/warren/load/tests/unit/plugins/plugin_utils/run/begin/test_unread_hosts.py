@@ -21,7 +21,7 @@ def report(name):
     return {
         "host": {"name": name, "machine": name, "process_space": name, "disk_path": "/state"},
         "processes": [] if name == "localhost" else [process | {"containerd": "/socket" if name in WORKERS else ""}],
-        "_runtimes": {"foreign": [], "default": "/socket", "usable": True},
+        "_runtimes": {"foreign": [], "default": "/socket", "usable": True, "answers": True},
     }
 
 
@@ -93,6 +93,6 @@ def test_another_worker_does_not_stand_in_for_one_that_hangs(prepared):
 
 
 def test_a_scenario_that_ends_containers_must_see_them(prepared):
-    blind = report("w3") | {"_runtimes": {"foreign": [], "default": "/socket", "usable": False}}
+    blind = report("w3") | {"_runtimes": {"foreign": [], "default": "/socket", "usable": False, "answers": True}}
     tasks = prepared({"w3": blind}, scenario="steps: [{phase: create}, {phase: await}, {phase: settle}]")
-    assert "those on w3 cannot be watched" in tasks.run().first_error
+    assert "on w3 it lacks root or the program ctr" in tasks.run().first_error

@@ -70,14 +70,18 @@ def test_every_scale_gets_the_managers_that_the_program_can_have(derive, program
     assert (old["errors"], len(old["manager_hosts"]), old["_notes"]) == ([], 3, [])
 
 
-def test_real_managers_that_would_starve_each_other_become_one(derive, programs, monkeypatch):
+@pytest.mark.parametrize(("dialect", "fixed"), [("tasks", {}), ("containers", {"fixed": "manager-join"})])
+def test_real_managers_that_would_starve_each_other_are_refused(derive, programs, monkeypatch, dialect, fixed):
     monkeypatch.setattr(cluster_lookup, "usable_cpus", lambda: 2)
-    found = derive(scale="medium", binary=programs["tasks"])
-    assert (found["errors"], found["manager_hosts"]) == ([], ["manager-1"])
-    assert found["_notes"] == [
-        "Using 1 manager instead of 3: at this scale each needs a CPU, and this machine has 2. To override this, set "
-        "warren_load_managers=3."
-    ]
+    (error,) = derive(scale="medium", binary=programs[dialect], **fixed)["errors"]
+    assert error.startswith("The scale medium has 3 managers, each of which needs a CPU, and this machine has 2")
+    assert error.endswith("-e warren_load_managers=1")
+
+
+def test_a_build_with_one_manager_needs_no_more_cpus_and_says_how_many_are_wanted(derive, programs, monkeypatch):
+    monkeypatch.setattr(cluster_lookup, "usable_cpus", lambda: 2)
+    found = derive(scale="medium", binary=programs["containers"])
+    assert (found["errors"], found["manager_hosts"], found["_managers_wanted"]) == ([], ["manager-1"], 3)
 
 
 @pytest.mark.parametrize(
