@@ -62,7 +62,8 @@ def results(tmp_path):
 def test_every_report_says_what_ran(results, tmp_path):
     report = content(results)
     summary = banner.render(terminal_summary.summary(report))
-    files = [banner.render(banner.report_lines(report)), markdown.report_markdown(report), report_page(report, tmp_path)]
+    page = report_page(report, tmp_path).decode()
+    files = [banner.render(banner.report_lines(report)), markdown.report_markdown(report), page]
     for text in (summary, *files, junit.report_output(results, "")):
         assert "embedded in Warren" in text
         assert "1 of 3 managers" in text

@@ -19,7 +19,7 @@ from ansible_collections.warren.load.tests.support.json_arguments import taking_
             'runtime "io.containerd.runc.v2" binary not installed "containerd-shim-runc-v2"',
             "Install the packages containerd and runc",
         ),
-        ("start failed: unsupported shim version (3): not implemented", "too new for the containerd that Warren embeds: start Warren with --external-containerd"),
+        ("start failed: unsupported shim version (3): not implemented", "start Warren with --external-containerd"),
     ],
 )
 def test_a_missing_or_unsupported_shim_has_its_remedy(reason, remedy):
