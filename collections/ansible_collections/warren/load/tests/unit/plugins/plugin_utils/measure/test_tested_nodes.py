@@ -71,7 +71,7 @@ def test_every_report_says_what_ran(results, tmp_path):
     assert all("Using 1 manager instead of 3" in text for text in (*files, junit.report_output(results, "")))
     assert "Using 1 manager" not in summary
     assert results["environment"]["hybrid_nodes"] == 1
-    assert {"label": "Cluster", "text": "sandbox: 1 hybrid node"} in results["plan"]["facts"]
+    assert {"label": "Cluster", "text": "sandbox: 1 hybrid node, 1 hollow worker"} in results["plan"]["facts"]
 
 
 def test_runs_with_different_containerds_are_not_alike():
