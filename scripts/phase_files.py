@@ -82,7 +82,7 @@ def schema() -> Schema:
 def runtime() -> str:
     content = (COLLECTION / "meta/runtime.yml").read_text(encoding="utf-8")
     for what, line in (("modules", "- {}"), ("action", "{}: {{action_plugin: warren.load._phase}}")):
-        lines = "".join(f"    {line.format(module)}\n" for module in sorted(PHASE_OF_MODULE))
+        lines = "".join(f"    {line.format(module)}\n" for module in sorted(PHASE_OF_MODULE) if module[0] != "_")
         content = re.sub(
             rf"(?s)(# The {what} of the phases.*?\n).*?(    # end)", rf"\g<1>{lines}\g<2>", content, count=1
         )

@@ -16,7 +16,8 @@
       when: not ansible_check_mode
 
     - name: Evaluate the settings
-      warren.load._evaluate:
+      warren.load._call:
+        call: _evaluate
       register: _load_evaluated
       run_once: true
       no_log: true
@@ -25,18 +26,21 @@
       run_once: true
       block:
         - name: Check that no option leaves out the load
-          warren.load._new_run:
+          warren.load._call:
+            call: _new_run
             results_dir: "{{ lookup('warren.load._setting', 'results_dir') | default(omit, true) }}"
         - &begin_junit
           name: Write a pending JUnit report
-          warren.load._begin_junit:
+          warren.load._call:
+            call: _begin_junit
             results_dir: "{{ lookup('warren.load._setting', 'results_dir') | default(omit, true) }}"
           register: load_junit
       rescue:
         - *begin_junit
         - &refuse
           name: Record why the run was refused
-          warren.load._fail:
+          warren.load._call:
+            call: _fail
 
 - name: Check the settings
   ansible.builtin.import_playbook: _settings.yml

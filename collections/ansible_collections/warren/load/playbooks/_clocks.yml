@@ -7,7 +7,8 @@
   tags: [bring_up]
   tasks:
     - name: Give the VM the controller's time
-      warren.load._set_clock:
+      warren.load._call:
+        call: _set_clock
       # The tasks that need the host report it.
       ignore_unreachable: true
       # The inventory's settings are unknown while the play's hosts are chosen.

@@ -10,7 +10,8 @@
   tags: [always]
   tasks:
     - name: Check that every inventory was parsed
-      warren.load._fail:
+      warren.load._call:
+        call: _fail
         msg: "{{ settings_inventory_errors | join('\n') }}"
       run_once: true
       when: settings_inventory_errors | length > 0

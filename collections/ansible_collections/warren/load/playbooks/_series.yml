@@ -14,12 +14,14 @@
           warren_load: {verdict: error, green: false, results: ""}
 
     - name: Evaluate the settings
-      warren.load._evaluate:
+      warren.load._call:
+        call: _evaluate
       register: _load_evaluated
       no_log: true
 
     - name: Write a pending JUnit report
-      warren.load._begin_junit:
+      warren.load._call:
+        call: _begin_junit
         results_dir: "{{ lookup('warren.load._setting', 'results_dir') | default(omit, true) }}"
       register: load_junit
 
@@ -40,7 +42,8 @@
             check_only: true
       rescue: &refuse
         - name: Record why the series was refused
-          warren.load._fail:
+          warren.load._call:
+            call: _fail
 
 - name: Check the settings
   ansible.builtin.import_playbook: _settings.yml
@@ -57,7 +60,8 @@
     series_cluster: "{{ lookup('warren.load.cluster') }}"
   tasks:
     - name: Find the manager of this host
-      warren.load._process:
+      warren.load._call:
+        call: _process
         name: "{{ inventory_hostname }}"
         state: queried
         pid_file: "{{ series_cluster.node_dir }}/pid.json"
@@ -117,7 +121,8 @@
       when: load_series == 'qualify' and not ansible_check_mode
 
     - name: Check the verdict
-      warren.load._fail:
+      warren.load._call:
+        call: _fail
         msg: "{{ series_made.verdict }}: {{ series_made.summary }}"
         _summarised: true
       when: not series_made.green

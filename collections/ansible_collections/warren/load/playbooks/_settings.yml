@@ -36,7 +36,8 @@
       when: ansible_limit is not defined
 
     - name: Check that --limit includes generator and managers
-      warren.load._fail:
+      warren.load._call:
+        call: _fail
         msg: >-
           --limit {{ ansible_limit }} leaves out {{ settings_left_out[:3] | join(', ') }}{{ ' and others' if settings_left_out | length > 3 else '' }}. The
           playbooks need all managers and the generator: remove --limit.
@@ -56,7 +57,8 @@
   tags: [always]
   tasks:
     - name: Find the user that tasks run as
-      warren.load._login:
+      warren.load._call:
+        call: _login
         finds_client: "{{ inventory_hostname in groups['managers'] | default([]) and inventory_hostname in lookup('warren.load.cluster')['_exposed'] }}"
       register: cluster_login
 
@@ -76,7 +78,8 @@
              if settings_cluster.refusals else [] }}
 
     - name: Check the user that tasks run as
-      warren.load._fail:
+      warren.load._call:
+        call: _fail
         msg: "{{ lookup('warren.load.cluster').refusals | join('\n') }}"
       run_once: true
       when: lookup('warren.load.cluster').refusals | length > 0

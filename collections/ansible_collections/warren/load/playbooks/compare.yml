@@ -16,7 +16,7 @@
     ansible_become: false
   tasks:
     - name: Check the settings
-      warren.load._check_settings: {playbook: compare}
+      warren.load._call: {call: _check_settings, playbook: compare}
 
     - name: Show two runs side by side
       warren.load.compare:
@@ -28,7 +28,8 @@
       changed_when: false
 
     - name: Check the verdict on two sets of runs
-      warren.load._fail:
+      warren.load._call:
+        call: _fail
         msg: "{{ compare_made.verdict }}: {{ compare_made.summary }}"
         _summarised: true
       when: not compare_made.green | default(true)

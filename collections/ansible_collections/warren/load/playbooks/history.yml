@@ -16,7 +16,7 @@
     ansible_become: false
   tasks:
     - name: Check the settings
-      warren.load._check_settings: {playbook: history}
+      warren.load._call: {call: _check_settings, playbook: history}
 
     - name: Find the change points and write the page and the exports
       warren.load.history:

@@ -7,4 +7,5 @@
   gather_facts: false
   tasks:
     - name: Write the missing files
-      warren.load._init:
+      warren.load._call:
+        call: _init

@@ -16,7 +16,7 @@
     ansible_become: false
   tasks:
     - name: Check the settings
-      warren.load._check_settings: {playbook: profile-view}
+      warren.load._call: {call: _check_settings, playbook: profile-view}
 
     - name: Show the profile
       warren.load.profile_view:

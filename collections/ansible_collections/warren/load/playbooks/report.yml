@@ -16,7 +16,7 @@
     ansible_become: false
   tasks:
     - name: Check the settings
-      warren.load._check_settings: {playbook: report}
+      warren.load._call: {call: _check_settings, playbook: report}
 
     - name: Write the reports
       warren.load.render:
@@ -36,7 +36,8 @@
       changed_when: false
 
     - name: Check the verdict
-      warren.load._fail:
+      warren.load._call:
+        call: _fail
         msg: "{{ report_made.summary }}"
         _summarised: true
       when: not report_made.green

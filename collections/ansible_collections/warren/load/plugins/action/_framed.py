@@ -17,17 +17,13 @@ from ansible.plugins.loader import action_loader
 from ..plugin_utils.actions.framing import FramedAction
 from ..plugin_utils.actions.unreachable_hosts import unreached_result
 from ..plugin_utils.ansible_glue import ansible_compat
-from ..plugin_utils.run.nodes import reachability
-from ..plugin_utils.settings.follow_up import advise
+from ..plugin_utils.calls.modules import explained
 
 
 class ActionModule(FramedAction, normal.ActionModule):
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         if not self._task.action.endswith("._framed"):
-            result = dict(super().run(tmp, task_vars))
-            if advice := result.pop("_advice", None):
-                result["msg"] = advise(result["msg"], **advice)
-            return reachability.explained(self, task_vars or {}, result)
+            return explained(self, task_vars or {}, dict(super().run(tmp, task_vars)))
         task = self._task.copy()
         task.action, task.args = self._task.args["module"], dict(self._task.args["arguments"])
         plugin = action_loader.get(task.action, class_only=True) or normal.ActionModule

@@ -21,6 +21,7 @@ from ..plugin_utils.actions import nested
 from ..plugin_utils.actions.argument_specs import documented_spec
 from ..plugin_utils.actions.controlling import ControllerAction
 from ..plugin_utils.actions.playbook_process import cleaning_up_after_playbook
+from ..plugin_utils.ansible_glue import ansible_compat
 from ..plugin_utils.ansible_glue.ansible_compat import load_extra_vars, vars_of_play
 from ..plugin_utils.compare import thresholds
 from ..plugin_utils.compare.reports.set_report import printed_lines, write_all
@@ -61,6 +62,7 @@ from ..plugin_utils.series.record import (
     SIDES,
     Series,
 )
+from ..plugin_utils.series.round_action import RoundAction
 from ..plugin_utils.series.round_host import RoundHost, install_libraries
 from ..plugin_utils.series.round_runner import DEFAULTS, Rounds
 from ..plugin_utils.series.side_by_side import SideBySide, has_pending_rounds
@@ -332,8 +334,11 @@ class ActionModule(ControllerAction):
         *,
         check_mode: bool = False,
     ) -> Result:
-        action = nested.load(self, module, arguments, check_mode=check_mode)
-        action.on_status = on_status
+        if on_status:
+            action = RoundAction(**ansible_compat.action_arguments(self, nested.task_of(self, module, arguments)))
+            action.on_status = on_status
+        else:
+            action = nested.load(self, module, arguments, check_mode=check_mode)
         return nested.run(action, task_vars | ({"ansible_python_interpreter": python} if python else {}))
 
 

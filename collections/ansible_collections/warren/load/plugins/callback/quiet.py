@@ -106,15 +106,7 @@ DEBUG_ACTIONS = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 # These actions print their own final progress line, so the callback prints no "changed" line for them.
 STEP_ACTIONS = tuple(f"warren.load.{name}" for name in (*PHASE_OF_MODULE, "_run", "cleanup"))
 # No "still running" line is printed for these actions, because progress is already displayed while they run.
-ACTIONS_WITH_PROGRESS = (
-    *STEP_ACTIONS,
-    *(
-        f"warren.load.{name}"
-        for name in ("_phase", "_share", "_series", "_round", "_lima_vms", "fault", "fault_target")
-    ),
-)
-JOIN_ACTION = "warren.load._join"
-EVALUATE_ACTION = "warren.load._evaluate"
+ACTIONS_WITH_PROGRESS = (*STEP_ACTIONS, *(f"warren.load.{name}" for name in ("_series", "fault", "fault_target")))
 # These stages of a load test print no progress lines, so a "still running" line is printed for them.
 SILENT_STAGES = (
     "check",
@@ -153,6 +145,15 @@ HIDDEN_RESULT_KEYS = (
 )
 
 
+def _calls(task: Task, name: str) -> bool:
+    return task.action == "warren.load._call" and task.args.get("call") == name
+
+
+def _shows_progress(task: Task) -> bool:
+    is_silent = task.action not in ACTIONS_WITH_PROGRESS or task.args.get("stage") in SILENT_STAGES
+    return not is_silent or _calls(task, "_lima_vms")
+
+
 @dataclasses.dataclass
 class _RunningTask:
     task: Task
@@ -169,7 +170,7 @@ class _RunningTask:
     def progress(self) -> str:
         if not self.total:
             return ", ".join(sorted(self.hosts))
-        return f"{self.done} of {self.total} {'workers ready' if self.task.action == JOIN_ACTION else 'hosts done'}"
+        return f"{self.done} of {self.total} {'workers ready' if _calls(self.task, '_join') else 'hosts done'}"
 
 
 def _indented(message: object) -> str:
@@ -365,7 +366,7 @@ class CallbackModule(Default):
     def v2_runner_on_start(self, host: Host, task: Task) -> None:
         if self._display.verbosity:
             super().v2_runner_on_start(host, task)
-        elif task.action not in ACTIONS_WITH_PROGRESS or task.args.get("stage") in SILENT_STAGES:
+        elif not _shows_progress(task):
             running = self._running_tasks.setdefault(task_id(task), _RunningTask(task, time.monotonic()))
             running.hosts.append(host.name)
             if not running.total and running.done + len(running.hosts) > MAX_LISTED_HOSTS:
@@ -414,7 +415,7 @@ class CallbackModule(Default):
         if self._display.verbosity or result.task.action in DEBUG_ACTIONS or self._has_new_secrets:
             self._collect_secrets(result)
         # The values of the services file are registered only after this call.
-        self._has_new_secrets = result.task.action == EVALUATE_ACTION
+        self._has_new_secrets = _calls(result.task, "_evaluate")
         if self._display.verbosity:
             super().v2_runner_on_ok(result)
             return

@@ -26,18 +26,3 @@ options:
     elements: str
     version_added: 0.6.0
 """
-
-    UPLOAD = r"""
-options:
-  arrived:
-    description: Internal. The action plugin sets this option.
-    type: path
-"""
-
-    JOURNAL = r"""
-options:
-  run_dir:
-    description: The folder of the run's journal.
-    type: path
-    required: true
-"""

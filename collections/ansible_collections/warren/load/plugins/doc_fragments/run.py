@@ -50,6 +50,11 @@ options:
       - Internal. The values to mask in Warren's errors, as a JSON list.
     type: str
     version_added: 0.11.0
+  _job:
+    description:
+      - Internal. Continues the module in the background.
+    type: dict
+    version_added: 0.12.0
 attributes:
   check_mode:
     description: Supports check mode, in which it changes nothing.

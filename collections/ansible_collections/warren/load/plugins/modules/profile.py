@@ -135,7 +135,7 @@ ended:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.node.profiler import profile_call
+from ..module_utils.node.calls import profile_call
 from ..module_utils.records import limits
 
 

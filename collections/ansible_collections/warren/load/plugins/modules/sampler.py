@@ -349,7 +349,7 @@ fetched:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.node.sampler import sampler_call
+from ..module_utils.node.calls import sampler_call
 from ..module_utils.records import limits
 
 

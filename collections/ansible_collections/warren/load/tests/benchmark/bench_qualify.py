@@ -16,7 +16,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.module_utils.generator.side_by_side import namespaces
+from ansible_collections.warren.load.plugins.module_utils.node.rounds import namespaces
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import Series
 from ansible_collections.warren.load.tests.benchmark.goals import NOT_AT_HAND, holds
 from ansible_collections.warren.load.tests.benchmark.playbooks import machine, run

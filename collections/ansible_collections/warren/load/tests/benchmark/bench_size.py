@@ -31,7 +31,7 @@ MARK = "WARREN_LOAD_BENCHMARK"  # in the environment of all that a playbook star
 INTERVAL = 0.5  # seconds between two samples
 ANSIBLE, GENERATOR, HOLLOW, SIMULATOR = "Ansible", "load generator", "hollow workers", "simulator"
 # By a word of the command line. Modules that Ansible waits for count as Ansible.
-PARTS = {"hollow-workers": HOLLOW, "--bind-addr": SIMULATOR, "sampler.pyz": GENERATOR} | {
+PARTS = {"hollow-workers": HOLLOW, "--bind-addr": SIMULATOR, "/sampler/settings.json": GENERATOR} | {
     f"AnsiballZ_{phase}": GENERATOR for phase in ("create", "await_containers", "latency", "cleanup")
 }
 LIMITS = {

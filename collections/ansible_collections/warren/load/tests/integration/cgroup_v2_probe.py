@@ -17,7 +17,8 @@ import tempfile
 import time
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.module_utils.node.containers import containerd, containers_call
+from ansible_collections.warren.load.plugins.module_utils.node.calls import containers_call
+from ansible_collections.warren.load.plugins.module_utils.node.containers import containerd
 from ansible_collections.warren.load.plugins.module_utils.node.inspection import host
 from ansible_collections.warren.load.plugins.module_utils.node.netns import netns_hosts
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import sleep_image

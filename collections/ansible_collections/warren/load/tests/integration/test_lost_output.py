@@ -18,14 +18,14 @@ PLAYBOOK = """
 - hosts: localhost
   gather_facts: false
   tasks:
-    - warren.load._state_folder: {path: "{{ playbook_dir }}/begun"}
+    - warren.load._call: {call: _state_folder, path: "{{ playbook_dir }}/begun"}
     - ansible.builtin.wait_for: {path: "{{ playbook_dir }}/lost"}
     - warren.load.report:
         run: {id: only}
         results_dir: "{{ playbook_dir }}/results"
         findings: ["{{ 'word ' * 4000 }}"]
     - ansible.builtin.wait_for: {timeout: 11}
-    - warren.load._state_folder: {path: "{{ playbook_dir }}/ended"}
+    - warren.load._call: {call: _state_folder, path: "{{ playbook_dir }}/ended"}
     - ansible.builtin.fail:
       when: red
 """

@@ -93,7 +93,8 @@ handler = functools.partial(http.server.SimpleHTTPRequestHandler, directory={fol
 server = LoopbackServer(handler)
 threading.Thread(target=server.serve_forever, daemon=True).start()
 arguments = f"source=http://localhost:{{server.server_port}}/warren sha256={digest} dest={folder}/downloads"
-sys.exit(subprocess.call(["ansible", "localhost", "-m", "warren.load._program_source", "-a", arguments], cwd={root!r}))
+arguments += " call=_program_source"
+sys.exit(subprocess.call(["ansible", "localhost", "-m", "warren.load._call", "-a", arguments], cwd={root!r}))
 """
 
 

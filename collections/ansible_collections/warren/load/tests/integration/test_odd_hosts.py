@@ -14,8 +14,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.warren.load.plugins.action import _login as login_action
 from ansible_collections.warren.load.plugins.module_utils.node.state import state_folder
+from ansible_collections.warren.load.plugins.plugin_utils.calls import login as login_action
 from ansible_collections.warren.load.tests.support import netns
 from ansible_collections.warren.load.tests.support.ssh_hosts import PYTHON, SUDOERS, Login, SshHosts, made
 

@@ -14,7 +14,7 @@ def test_a_command_repeats_the_plays_cluster_but_not_the_inventorys(sandbox, tmp
     del sandbox.variables["warren_load_state_dir"]
     closed_port = {"ansible_host": "127.0.0.1", "ansible_port": sandbox.port_base, "ansible_ssh_retries": 0}
     inventory = {"all": {"hosts": {"gone": closed_port | {"warren_load_cluster": "listed"}}}}
-    lock = {"warren.load._run_lock": {}, "ignore_errors": True}
+    lock = {"warren.load._call": {"call": "_run_lock"}, "ignore_errors": True}
     tasks = [
         lock,
         lock | {"vars": {"warren_load_cluster": "mine", "warren_load_state_dir": "{{ playbook_dir }}/state"}},

@@ -12,8 +12,8 @@ import signal
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.generator.side_by_side import namespaces
 from ansible_collections.warren.load.plugins.module_utils.node.inspection import programs
+from ansible_collections.warren.load.plugins.module_utils.node.rounds import namespaces
 from ansible_collections.warren.load.plugins.plugin_utils.plan.scenario_files import REPRODUCERS
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster import sandbox_network
 from ansible_collections.warren.load.tests.support.plays import ROOT, Place

@@ -88,7 +88,7 @@ def test_the_values_of_services_are_known_from_the_start(tmp_path: Path, setting
     (tmp_path / "services_file").write_text("- {env: {SALT: MadeUp1salt}, command: [mysql, -pMadeUp2word]}")
     (tmp_path / "scenario_file").write_text("{settings: {services_file: services_file}, steps: [{phase: create}]}")
     tasks = [
-        {"warren.load._evaluate": {}, "register": "_load_evaluated", "no_log": True},
+        {"warren.load._call": {"call": "_evaluate"}, "register": "_load_evaluated", "no_log": True},
         {"ansible.builtin.fail": {"msg": "{{ ['MadeUp', '1salt and MadeUp', '2word'] | join }} are refused"}},
     ]
     (tmp_path / "play.json").write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]))

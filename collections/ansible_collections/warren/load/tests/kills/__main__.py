@@ -69,9 +69,9 @@ TARGETS = (
     Target("simulator", "cluster init"),
     Target("fleet", "hollow-workers start"),
     # Its figures are missing then, and are not judged.
-    Target("sampler", "sampler.pyz", apart=True, needed=False),
+    Target("sampler", "node.sampler.resource_sampling", apart=True, needed=False),
     # Without it the run undoes its fault itself.
-    Target("watchdog", "watchdog.pyz", playbook="leader-loss", needed=False, lives=2.0),
+    Target("watchdog", "node.faults.watchdog", playbook="leader-loss", needed=False, lives=2.0),
 )
 LATENCY = {"warren_load_latency_calls": 300, "warren_load_latency_rate": 60}
 FAULT = {

@@ -6,21 +6,11 @@
 import importlib
 import json
 import os
-import subprocess
 import sys
 from pathlib import Path
 
 COLLECTION = Path(__file__).resolve().parents[2]
 PACKAGE = "ansible_collections.warren.load.plugins.module_utils"
-BUNDLED = ("node.sampler.resource_sampling", "node.profiler.profiling", "node.faults.watchdog")
-# Imports every module of a bundle, in a process that has nothing else.
-IMPORT_ALL = """
-import importlib, sys, zipfile
-sys.path.insert(0, sys.argv[1])
-for name in zipfile.ZipFile(sys.argv[1]).namelist():
-    if name.endswith(".py") and "__" not in name:
-        importlib.import_module(name[:-3].replace("/", "."))
-"""
 
 
 def module(name):
@@ -42,12 +32,6 @@ def load_records():
         evaluate_fields(kind)
 
 
-def import_bundles(folder):
-    for name in BUNDLED:
-        bundle = module("node.system.standalone").write(str(folder / f"{name}.pyz"), module(name))
-        subprocess.run([sys.executable, "-IS", "-c", IMPORT_ALL, bundle], check=True)
-
-
 def sample_this_process(folder):
     sampler = module("node.sampler.sampler")
     log = folder / "own.log"
@@ -64,5 +48,4 @@ def sample_this_process(folder):
 if __name__ == "__main__":
     sys.path.insert(0, str(COLLECTION.parents[2]))
     load_records()
-    import_bundles(Path(sys.argv[1]))
     sample_this_process(Path(sys.argv[1]))

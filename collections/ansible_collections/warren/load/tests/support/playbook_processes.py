@@ -22,10 +22,10 @@ from ansible.utils.vars import load_extra_vars
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
-from ansible_collections.warren.load.plugins.action import _evaluate
 from ansible_collections.warren.load.plugins.callback import _parent as parent_callback
 from ansible_collections.warren.load.plugins.inventory import _parent as parent_inventory
 from ansible_collections.warren.load.plugins.plugin_utils.ansible_glue.variables import EVALUATED
+from ansible_collections.warren.load.plugins.plugin_utils.calls.evaluate import evaluate
 from ansible_collections.warren.load.plugins.plugin_utils.run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.series import inheritance
 
@@ -86,9 +86,9 @@ class Playbook:
     def evaluate(self, *, anew=True, on="g"):
         """Run the task that evaluates the settings."""
         variables, templar, loader = self.seen(on)
-        task = Mock(args={"anew": anew}, check_mode=False, async_val=0, get_play=lambda: self.play)
+        task = Mock(get_play=lambda: self.play)
         task.__bool__ = lambda _task: False  # it has no variables of its own
-        result = _evaluate.ActionModule(task, Mock(), Mock(), loader, templar, Mock()).run(task_vars=variables)
+        result = evaluate(Mock(_task=task, _loader=loader, _templar=templar), variables, anew)
         assert not result.get("failed"), result["msg"]
         self.manager.set_nonpersistent_facts(on, {EVALUATED: result})
 

@@ -101,11 +101,6 @@ def processes_with(variable: str) -> set[int]:
     return {pid for pid, environment in environments.items() if variable in environment.split("\0")}
 
 
-def _is_async_wrapper(command: str) -> bool:
-    """Return whether a command line belongs to the wrapper that Ansible runs an async task in."""
-    return "async_wrapper" in command
-
-
 def eventually(check: Callable[[], t.Any], within: float, what: Callable[[], str]) -> t.Any:
     """The first true result of ``check`` within so many seconds; ``what`` says what did not come."""
     end = time.monotonic() + within
@@ -320,10 +315,10 @@ class Place:
 
     def engines(self) -> dict[int, str]:
         """Those of them that are a module under way."""
-        return {pid: words for pid, words in self.left().items() if "AnsiballZ" in words or _is_async_wrapper(words)}
+        return {pid: words for pid, words in self.left().items() if "AnsiballZ" in words}
 
     def wait_for_engines(self) -> None:
-        """Wait until no module is under way: an engine stops at once, the wrapper around it looks every 5 s."""
+        """Wait until no module is under way."""
         eventually(lambda: not self.engines(), PATIENCE, lambda: f"the engine ended: {self.engines()}, {self.status()}")
 
     def wait_until_lease_is_taken(self) -> None:
@@ -342,8 +337,6 @@ class Place:
         locks that nobody releases, or the main process's handler fails in it ("can only test a child process"). That is
         Ansible's own, so it is ended here; what is looked at is what we leave.
         """
-        # Ansible's async wrapper outlives its task by seconds, so a snapshot taken right after a play can include it.
-        expected = {pid: words for pid, words in expected.items() if not _is_async_wrapper(words)}
         end = time.monotonic() + FORKS_END
         while (forks := self._forks()) and time.monotonic() < end:
             time.sleep(0.1)

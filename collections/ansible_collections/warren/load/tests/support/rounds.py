@@ -14,11 +14,11 @@ import tempfile
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.generator.engine import loop
-from ansible_collections.warren.load.plugins.module_utils.generator.side_by_side.namespaces import ADDRESSES
 from ansible_collections.warren.load.plugins.module_utils.generator.side_by_side.program import Round
 from ansible_collections.warren.load.plugins.module_utils.generator.side_by_side.side import Side
 from ansible_collections.warren.load.plugins.module_utils.node.inspection import host
 from ansible_collections.warren.load.plugins.module_utils.node.processes import supervision
+from ansible_collections.warren.load.plugins.module_utils.node.rounds.namespaces import ADDRESSES
 from ansible_collections.warren.load.plugins.plugin_utils.compare.thresholds import Threshold
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import simulator_archive
 from ansible_collections.warren.load.plugins.plugin_utils.results import loader

@@ -14,13 +14,10 @@ from pathlib import Path
 import ansible
 import pytest
 
-from ansible_collections.warren.load.tests.support.yaml_files import read_yaml
-
 pytestmark = pytest.mark.slow
+from ansible_collections.warren.load.plugins.plugin_utils.deploy import code_trees
 
 COLLECTION = Path(__file__).resolve().parents[2]
-# The modules that call Warren's API are in the action group. These others run on generators too.
-ALSO_ON_GENERATORS = {"_edits", "_resume", "_share", "_victims"}
 IMPORT = """
 import importlib, sys
 sys.path[:0] = sys.argv[1:3]
@@ -58,9 +55,8 @@ def assert_imports(version: str, files: Iterable[Path], folder: Path) -> None:
 
 
 def test_python_39_imports_the_modules_for_nodes(tmp_path):
-    on_generators = ALSO_ON_GENERATORS.union(read_yaml(COLLECTION / "meta/runtime.yml")["action_groups"]["load"])
-    modules = [file for file in COLLECTION.glob("plugins/modules/*.py") if file.stem not in on_generators]
-    assert_imports("3.9", modules, tmp_path)
+    files = [Path(file) for file in code_trees.paths("node").values() if file.startswith(str(COLLECTION))]
+    assert_imports("3.9", files, tmp_path)
 
 
 def test_python_39_loads_records_and_samples(tmp_path):

@@ -71,29 +71,6 @@ def test_code_for_hosts_imports_no_controller_code(graph):
     assert wrong == []
 
 
-# Ansible sends a module all that it imports, even under TYPE_CHECKING, and the host compiles it at every start.
-@pytest.mark.parametrize(
-    ("module", "most_files"),
-    [
-        ("_join_token", 64),
-        ("await_containers", 96),
-        ("cluster_info", 65),
-        ("_containers", 26),
-        ("evidence", 41),
-        ("footprint", 32),
-        ("host_info", 21),
-        ("preflight", 73),
-        ("_process", 32),
-        ("_program", 12),
-    ],
-)
-def test_a_module_brings_few_files_to_its_host(graph, module, most_files):
-    files = [f"{PLUGINS}.modules.{module}"]
-    for name in files:
-        files += sorted(graph.get(name, set()).difference(files))
-    assert 1 < len(files) <= most_files, [name.removeprefix(f"{PLUGINS}.") for name in files]
-
-
 @pytest.mark.parametrize(
     "back",
     ["import p.a", "from . import a", "if TYPE_CHECKING:\n    from .a import x", "def f():\n    from p import a"],

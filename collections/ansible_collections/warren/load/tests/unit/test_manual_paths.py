@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.action import _init
+from ansible_collections.warren.load.plugins.plugin_utils.calls import init
 from ansible_collections.warren.load.tests.support.documented import COLLECTION, DOCS, README, REPOSITORY, code_lines
 
 INSTALLS = [REPOSITORY / "README.md#install-outside-the-checkout", COLLECTION / "README.md#install"]
@@ -59,7 +59,7 @@ def test_every_path_of_a_command_exists_after_init(install, tmp_path, monkeypatc
         (project / venv / "bin").mkdir(parents=True)
         for program in ("activate", "ansible-playbook"):
             (project / venv / "bin" / program).touch()
-    written = _init.init(project)["written"]
+    written = init.write_project(project)["written"]
 
     lines = [(page.name, line) for page in PAGES for line in (*code_lines(page), *inline_commands(page))]
     lines += [(name, line) for name in written for line in commented_commands(project / name)]

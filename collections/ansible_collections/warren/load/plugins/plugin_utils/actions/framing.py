@@ -21,12 +21,15 @@ from pathlib import Path
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ...module_utils.text import untrusted
-from ..ansible_glue.ansible_compat import UnpackedLocalModules, shell_executable, with_crash_message
+from ..ansible_glue.ansible_compat import shell_executable, with_crash_message
 from ..settings.follow_up import remember_cluster
+from .launching import LaunchingAction
+from .routes import route
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable
 
+Result = dict[str, t.Any]
 Reply = dict[str, t.Any]
 """A command's ``rc``, ``stdout`` and ``stderr``, in the form in which Ansible returns them."""
 
@@ -78,7 +81,7 @@ class OutputFrame:
         return (content.partition("\n")[2] if begin else content), bool(begin and end)
 
 
-class FramedAction(UnpackedLocalModules):
+class FramedAction(LaunchingAction):
     """Base class for action plugins whose commands are all framed.
 
     That includes the commands with which Ansible finds Python, creates a temporary folder and runs a module.
@@ -90,11 +93,15 @@ class FramedAction(UnpackedLocalModules):
         remember_cluster(task_vars or {}, self._templar, self._loader)
         return dict(super().run(tmp, task_vars))
 
-    def _execute_module(self, *args: t.Any, **options: t.Any) -> dict[str, t.Any]:
-        return with_crash_message(super()._execute_module(*args, **options))
+    def _execute_module(
+        self, module_name: str | None = None, module_args: dict[str, t.Any] | None = None, **options: t.Any
+    ) -> dict[str, t.Any]:
+        routed = route(module_name or self._task.action, self._task.args if module_args is None else module_args)
+        return with_crash_message(super()._execute_module(*routed, **options))
 
     def _low_level_execute_command(self, cmd: str, sudoable: bool = True, **options: t.Any) -> Reply:
         frame, execute = OutputFrame(), super()._low_level_execute_command
+        cmd = self.named(cmd, options.get("in_data"))
         with shell_executable(self) as default:
             executable = options.pop("executable", None) or default
             if sudoable and self._connection.become:

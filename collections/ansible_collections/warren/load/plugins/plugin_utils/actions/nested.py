@@ -12,6 +12,7 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.loader import action_loader
 
 from ..ansible_glue import ansible_compat
+from .routes import is_internal
 
 if t.TYPE_CHECKING:
     from collections.abc import Mapping
@@ -19,14 +20,21 @@ if t.TYPE_CHECKING:
     from ansible.plugins.action import ActionBase
 
 
+def task_of(parent: ActionBase, module: str, arguments: dict[str, t.Any]) -> ansible_compat.Task:
+    task = parent._task.copy()
+    task.action, task.args = f"warren.load.{module}", arguments
+    return task
+
+
 def load(parent: ActionBase, module: str, arguments: dict[str, t.Any], *, check_mode: bool = False) -> ActionBase:
     """Return the action plugin that runs ``module`` over the connection of ``parent``."""
-    task, name = parent._task.copy(), f"warren.load.{module}"
-    task.action, task.args, task.check_mode = name, arguments, check_mode or parent._task.check_mode
-    return action_loader.get(
-        name if action_loader.has_plugin(name) else "warren.load._framed",
-        **ansible_compat.action_arguments(parent, task),
-    )
+    task = task_of(parent, module, arguments)
+    name, task.check_mode = task.action, check_mode or parent._task.check_mode
+    if is_internal(name):
+        name, task.args = "warren.load._call", {"call": module, **arguments}
+    elif not action_loader.has_plugin(name):
+        name = "warren.load._framed"
+    return action_loader.get(name, **ansible_compat.action_arguments(parent, task))
 
 
 def run(action: ActionBase, task_vars: Mapping[str, object]) -> dict[str, t.Any]:

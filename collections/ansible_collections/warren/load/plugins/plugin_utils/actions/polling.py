@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Poll an asynchronous module: with one shell command, or through its files if it runs on this machine."""
+"""Poll a module in the background: with one shell command, or through its files if it runs on this machine."""
 
 from __future__ import annotations
 
@@ -21,9 +21,8 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable
 
 
-FIRST_POLL = 0.2  # seconds until the first poll, kept short so that a quick phase returns at once
-POLL = 1.0  # seconds between polls
-LOCAL_LOOK = 0.05  # seconds between two looks for the result of a local module
+POLL = 1.0  # seconds for which a poll waits for the result
+LOOKS, LOCAL_LOOKS = 5, 20  # how often it looks meanwhile, on a host and on this machine
 MAX_STATUS_BYTES = 65536  # maximum number of bytes to read from status.json
 MARK = "--warren.load--"
 
@@ -41,10 +40,11 @@ class Poll:
 
 
 def poll_command(quote: Callable[[str], str], work_dir: str, results_file: str, pid: int | None) -> str:
-    """Return a shell command that renews the lease, and prints the status, the result and whether ``pid`` is alive."""
+    """Return a shell command that renews the lease and waits. It prints the status, the result and ``pid``'s state."""
     alive_check = f"kill -0 {pid} 2>/dev/null && echo yes || echo no" if pid else "echo unknown"
     return (
         f"touch {quote(work_dir + '/lease')} 2>/dev/null; "
+        f"for look in {'. ' * LOOKS}; do test -s {quote(results_file)} || sleep {POLL / LOOKS} 2>/dev/null; done; "
         f"head -c {MAX_STATUS_BYTES} {quote(work_dir + '/status.json')} 2>/dev/null; "
         f"echo; echo {MARK}; head -c {untrusted.MAX_REPLY_BYTES} {quote(results_file)} 2>/dev/null; "
         f"echo; echo {MARK}; {alive_check}"
@@ -63,23 +63,15 @@ def poll_here(work_dir: str, results_file: str, pid: int | None) -> Poll:
     """Do what poll_command() does, for a module that runs on this machine as this user."""
     with contextlib.suppress(OSError):
         Path(work_dir, "lease").touch()
+    for _look in range(LOCAL_LOOKS):
+        if not _head(results_file, 1):
+            time.sleep(POLL / LOCAL_LOOKS)
     status = _head(f"{work_dir}/status.json", MAX_STATUS_BYTES)
     return _poll_of(status, _head(results_file, untrusted.MAX_REPLY_BYTES).strip(), can_signal(pid) if pid else None)
 
 
-def pause_here(seconds: float, results_file: str) -> None:
-    """Sleep, but wake up as soon as a local module's result has replaced the note that it has started."""
-    end, first = time.monotonic() + seconds, _inode(results_file)
-    while (seconds_left := end - time.monotonic()) > 0 and _inode(results_file) == first:
-        time.sleep(min(seconds_left, LOCAL_LOOK))
-
-
 def _poll_of(status: str, raw: str, alive: bool | None) -> Poll:
-    result = _parse_json_object(raw)
-    # While the module runs, the async wrapper's file holds {"started": true, "finished": false}.
-    # The module's final result has neither "started" nor "finished".
-    is_finished = bool(result) and not ("started" in result and not result.get("finished"))
-    return Poll(_parse_json_object(status), result if is_finished else None, raw, alive)
+    return Poll(_parse_json_object(status), _parse_json_object(raw) or None, raw, alive)
 
 
 def _head(path: str, size: int) -> str:
@@ -88,13 +80,6 @@ def _head(path: str, size: int) -> str:
             return file.read(min(size, os.fstat(file.fileno()).st_size)).decode(errors="replace")
     except OSError:
         return ""
-
-
-def _inode(path: str) -> int | None:
-    try:
-        return os.stat(path).st_ino
-    except OSError:
-        return None
 
 
 def _parse_json_object(text: str) -> dict[str, object]:

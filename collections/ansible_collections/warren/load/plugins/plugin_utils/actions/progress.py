@@ -4,11 +4,10 @@
 
 """Run a module on its host and show its progress live.
 
-Modules cannot print, and ``async`` with ``poll`` reports only that a job is still running. So the action plugin starts
-its module asynchronously, and polls the engine's ``status.json`` and the job's result about once a second. Each poll
-also renews a lease. The engine stops when the lease expires, because neither Ctrl-C nor the death of this process
-reaches an asynchronous module. If this process sees ansible-playbook end, it revokes the lease, and the engine stops at
-its next check.
+Modules cannot print, and ``async`` with ``poll`` reports only that a job is still running. So the module continues in
+the background, and the action plugin polls the engine's ``status.json`` and the job's result about once a second. Each
+poll also renews a lease. The engine stops when the lease expires, because neither Ctrl-C nor the death of this process
+reaches it. If this process sees ansible-playbook end, it revokes the lease, and the engine stops at its next check.
 """
 
 from __future__ import annotations
@@ -20,6 +19,7 @@ import typing as t
 
 from ansible.errors import AnsibleConnectionFailure
 
+from ...module_utils.generator.engine.job import CRASHED, TIMED_OUT, Job
 from ...module_utils.generator.engine.status import lease_text
 from ...module_utils.records.limits import OPTIONS
 from ...module_utils.text import untrusted
@@ -27,31 +27,28 @@ from ...module_utils.text.masking import masked
 from ..ansible_glue import ansible_compat
 from ..settings.follow_up import advise
 from .playbook_process import Ended, playbook_pid, raise_on_signals
-from .polling import FIRST_POLL, MARK, POLL, Poll, parse_poll, pause_here, poll_command, poll_here
+from .polling import POLL, Poll, parse_poll, poll_command, poll_here
 from .progress_display import StepProgress
 from .unreachable_hosts import ReachingAction, unreachable_reason
 
 UNRESPONSIVE_TIMEOUT = 60.0  # seconds to wait for an unresponsive host before the task fails
 RESULT_TIMEOUT = 5.0  # seconds to wait for a result after the engine's process has exited
-START_TIMEOUT = 60.0  # seconds to wait for a job's first status or result
 SILENCE = 20.0  # seconds without a new status after which a module counts as silent
 STOP_TIMEOUT = 45.0  # seconds to wait for the result of a module that was told to stop
 GRACE = 60.0  # seconds past its deadline after which a module is killed
 DEADLINE = 3600.0  # the deadline in seconds for a module that was given none
-MAX_ASYNC_TIMEOUT = 86400.0  # async timeout in seconds for a module whose deadline resets on progress
-
-JOBS = "~/.ansible_async"  # where Ansible keeps the results of asynchronous modules
+MAX_JOB_SECONDS = 86400.0  # after which a module is killed whose deadline resets on progress
 
 
 class _Job:
     """What the polls have shown of a running module. Times are those of ``time.monotonic()``."""
 
-    def __init__(self, results_file: str, limit: float, *, deadline_moves: bool) -> None:
+    def __init__(self, results_file: str, limit: float, pid: int | None = None, *, deadline_moves: bool) -> None:
         self.results_file = results_file
         self.started_at = time.monotonic()
         self.answered_at = self.started_at
         self.stopping_since: float | None = None
-        self.pid: int | None = None
+        self.pid = pid
         self.text = ""
         self._limit = limit
         self._deadline_moves = deadline_moves
@@ -86,15 +83,10 @@ class _Job:
             self._stamp_seen_at = now
         return is_silent
 
-    def reason_to_give_up(self, poll: Poll, now: float) -> str | None:
+    def reason_to_give_up(self, now: float) -> str | None:
         """Return why no result can be expected any more, or None if it still can."""
         if self._gone_since is not None and now - self._gone_since > RESULT_TIMEOUT:
             return f"its process ({self.pid}) is gone and left no result"
-        if not poll.raw and not poll.status and now - self.started_at > START_TIMEOUT:
-            return (
-                f"it has reported nothing for {START_TIMEOUT:.0f} s, and {self.results_file} does not exist: "
-                "free up space on the host's disk, or set warren_load_state_dir to another folder"
-            )
         if now - self._progressed_at > self._limit + GRACE:
             since = "its last progress" if self._progressed_at > self.started_at else "its start"
             return f"there is no result {self._limit + GRACE:.0f} s after {since}"
@@ -108,7 +100,7 @@ class ProgressAction(ReachingAction):
     runs_in_check_mode = False
     """Whether the module runs in check mode. If not, the task is skipped."""
     takes_lease_back = False
-    """Whether the module runs even after M(warren.load._run_lock) has permanently revoked the lease."""
+    """Whether the module runs even after `_run_lock` has permanently revoked the lease."""
     relays_captures = False
     """Whether the task returns early, leaving its module running, so that a profiling request can be forwarded."""
     deadline_moves = False
@@ -161,72 +153,40 @@ class ProgressAction(ReachingAction):
     def _follow(self, work_dir: str, task_vars: dict[str, object]) -> dict[str, object]:
         """Start the module in the background, unless its `job` runs already, and return its result."""
         limit = _deadline_seconds(self._arguments.get("deadline")) + self.reading_seconds + GRACE
-        if job := self._arguments.get("job"):
-            return self._wait_for_result(work_dir, str(job), limit, playbook_pid())
-        quote = self._connection._shell.quote
-        # Remove the previous phase's status, and create the lease that the engine requires.
-        status_file, lease_file = quote(work_dir + "/status.json"), quote(work_dir + "/lease")
-        stale_files = f"{status_file} {lease_file}" if self.takes_lease_back else status_file
         parent_pid = playbook_pid()
-        owner = quote(lease_text(parent_pid))
-        # Check the folder's owner: another user could replace the lease file with a link to one of our files.
-        # Ignore errors from writing the lease file (e.g. a full disk). The engine can still use the file's mtime.
-        reply = self._low_level_execute_command(
-            f"umask 077; mkdir -p {quote(work_dir)} || exit 1; "
-            f"test -O {quote(work_dir)} || {{ echo it belongs to another user; exit 1; }}; "
-            f"rm -f {stale_files} && touch {lease_file} && {{ printf %s {owner} >{lease_file}; }} 2>/dev/null || "
-            f"test -f {lease_file} || exit 1; "
-            f"test -O ~ && mkdir -p {JOBS} 2>/dev/null && test -w {JOBS} && echo {MARK} || :"
-        )
-        if reply.get("rc"):
-            output_lines = (reply.get("stderr") or reply.get("stdout") or "").strip().splitlines()
-            return self._failure(
-                f"the folder {work_dir} cannot be written ({output_lines[-1] if output_lines else 'no reason given'})"
-            )
-        if MARK not in str(reply.get("stdout")):  # the home is read-only, or another user's, as with `sudo -E`
-            self._connection._shell.set_option("async_dir", work_dir)
-        self._task.async_val = int(MAX_ASYNC_TIMEOUT if self.deadline_moves else limit)
-        try:
-            start_result = self._execute_module(
-                self._module, dict(self._arguments), task_vars=task_vars, wrap_async=True
-            )
-        finally:
-            self._task.async_val = 0
+        if running := self._arguments.get("job"):
+            job = _Job(str(running), limit, deadline_moves=self.deadline_moves)
+            return self._wait_for_result(work_dir, job, parent_pid)
+        seconds = int(MAX_JOB_SECONDS if self.deadline_moves else limit)
+        options = Job(lease=lease_text(parent_pid), takes_lease_back=self.takes_lease_back, seconds=seconds)
+        start_result = self._execute_module(self._module, {**self._arguments, "_job": options}, task_vars=task_vars)
         results_file = start_result.get("results_file")
         if start_result.get("failed") or not results_file:
             return dict(start_result)
-        return self._wait_for_result(work_dir, str(results_file), limit, parent_pid)
+        job = _Job(str(results_file), limit, start_result["pid"], deadline_moves=self.deadline_moves)
+        return self._wait_for_result(work_dir, job, parent_pid)
 
-    def _wait_for_result(self, work_dir: str, results_file: str, limit: float, parent_pid: int) -> dict[str, object]:
+    def _wait_for_result(self, work_dir: str, job: _Job, parent_pid: int) -> dict[str, object]:
         """Wait for a running module and return its result.
 
         If the module keeps running in the background, the result contains its job id under "job".
         """
         with contextlib.closing(self._progress()) as progress:
-            result = self._wait(work_dir, results_file, limit, parent_pid, progress)
+            result = self._wait(work_dir, job, parent_pid, progress)
         if "job" in result:
             return result | {"_shown": progress.shown}
-        self._remove_results_file(results_file)
-        for internal in ("ansible_job_id", "started", "finished", "results_file"):
-            result.pop(internal, None)
+        self._remove_results_file(job.results_file)
         return result
 
-    def _wait(
-        self, work_dir: str, results_file: str, limit: float, parent_pid: int, progress: StepProgress
-    ) -> dict[str, object]:
+    def _wait(self, work_dir: str, job: _Job, parent_pid: int, progress: StepProgress) -> dict[str, object]:
         """Poll until the module has a result, the host or the engine stops responding, or the time limit passes."""
-        job = _Job(results_file, limit, deadline_moves=self.deadline_moves)
-        pause = FIRST_POLL
-        is_here = self._can_open(work_dir, results_file)
+        is_here, next_poll = self._can_open(work_dir, job.results_file), 0.0
         while True:
-            if is_here:
-                pause_here(pause, results_file)
-            else:
-                time.sleep(pause)
+            time.sleep(max(0.0, next_poll - time.monotonic()))  # a poll that fails does not wait
+            next_poll = time.monotonic() + POLL
+            poll = poll_here(work_dir, job.results_file, job.pid) if is_here else self._poll_host(work_dir, job)
             if os.getppid() != parent_pid:
                 raise Ended
-            pause = min(POLL, pause * 1.5)
-            poll = poll_here(work_dir, results_file, job.pid) if is_here else self._poll_host(work_dir, job)
             now = time.monotonic()
             if poll is None:
                 if now - job.answered_at > UNRESPONSIVE_TIMEOUT:
@@ -262,7 +222,7 @@ class ProgressAction(ReachingAction):
         ask_after = self._arguments.get("ask_after")
         if ask_after and poll.status.get("done") == 0 and now - job.started_at >= float(ask_after):
             return {"changed": False, "job": job.results_file}
-        if reason := job.reason_to_give_up(poll, now):
+        if reason := job.reason_to_give_up(now):
             return self._failure(reason)
         return None
 
@@ -301,11 +261,9 @@ class ProgressAction(ReachingAction):
     def _result(self, poll: Poll) -> dict[str, object]:
         """Return the module's result as if it had run synchronously, or a failed result if the module was killed."""
         result = poll.result or {}
-        if result.get("failed") and "data" in result and "Traceback" in str(result.get("msg")):
-            # The async wrapper could not parse the output: the module was killed, or crashed without a result.
-            stderr = str(result.get("stderr") or "").strip().splitlines()
-            return self._failure(f"its process ended ({stderr[-1][:200] if stderr else 'apparently killed'})")
-        if result.get("failed") and result.get("msg") == "Timeout exceeded":
+        if CRASHED in result:
+            return self._failure(f"its process ended ({result[CRASHED] or 'apparently killed'})")
+        if TIMED_OUT in result:
             return self._failure(f"it was killed {GRACE:.0f} s after its deadline")
         return ansible_compat.module_result(self, poll.raw, result)
 

@@ -9,6 +9,7 @@ Ansible's own "unreachable" status skips rescue sections, but a run must still w
 from __future__ import annotations
 
 import typing as t
+from collections.abc import Callable
 
 from ansible.errors import AnsibleConnectionFailure
 
@@ -17,7 +18,7 @@ from ...module_utils.text.masking import Secrets
 from ..display.bugs import BUGS, bug_message
 from ..results.redaction import collect_secrets
 from ..settings.follow_up import advise
-from .framing import FramedAction
+from .framing import FramedAction, Result
 
 QUOTING_KEYS = ("msg", "log_tail", "_crash", "_symptom")  # the parts of a failure that quote Warren
 
@@ -47,6 +48,27 @@ def unreached_result(host: object, error: AnsibleConnectionFailure) -> dict[str,
     return {"failed": True, "unreached": True, "msg": message, "_reason": reason, "_error": str(error)}
 
 
+def reaching[Action: FramedAction](act: Callable[t.Concatenate[Action, Result, ...], Result]) -> Callable[..., Result]:
+    """Decorate a function that runs a module, so that an unreachable host gives a failed result."""
+
+    def guarded(action: Action, task_vars: Result, **arguments: object) -> Result:
+        try:
+            result = act(action, task_vars, **arguments)
+        except AnsibleConnectionFailure as error:
+            return unreached_result(task_vars.get("inventory_hostname", "a host"), error)
+        except BUGS as error:
+            return {"failed": True, "msg": bug_message(error)}
+        if result.get("failed"):  # any callback prints a failure, and the host did not know all secrets
+            secrets = collect_secrets(task_vars, action._templar.template)
+            masked = result | {key: _masked(result[key], secrets) for key in QUOTING_KEYS if key in result}
+            if masked != result:
+                masked.pop("exception", None)  # Ansible's own copy of the message
+            return masked
+        return result
+
+    return guarded
+
+
 class ReachingAction(FramedAction):
     """Base class for action plugins that run the module of the same name, and fail if the host is unreachable."""
 
@@ -58,20 +80,7 @@ class ReachingAction(FramedAction):
     def run(self, tmp: str | None = None, task_vars: dict[str, object] | None = None) -> dict[str, object]:
         """Call act(), and turn an unreachable host into a failed result."""
         super().run(tmp, task_vars)
-        task_vars = task_vars or {}
-        try:
-            result = self.act(task_vars)
-        except AnsibleConnectionFailure as error:
-            return unreached_result(task_vars.get("inventory_hostname", "a host"), error)
-        except BUGS as error:
-            return {"failed": True, "msg": bug_message(error)}
-        if result.get("failed"):  # any callback prints a failure, and the host did not know all secrets
-            secrets = collect_secrets(task_vars, self._templar.template)
-            masked = result | {key: _masked(result[key], secrets) for key in QUOTING_KEYS if key in result}
-            if masked != result:
-                masked.pop("exception", None)  # Ansible's own copy of the message
-            return masked
-        return result
+        return reaching(type(self).act)(self, task_vars or {})
 
     def act(self, task_vars: dict[str, object]) -> dict[str, t.Any]:
         """Run the module."""

@@ -17,7 +17,6 @@ import json
 import operator
 import os
 import re
-import sys
 import typing as t
 from collections.abc import Callable, Iterable, Iterator, Mapping
 
@@ -29,9 +28,7 @@ from ansible.release import __version__ as ansible_version
 from ansible.template import Templar
 from ansible.utils.display import Display
 
-from ...module_utils.node.netns.resources import PRIVATE_FOLDERS
 from ..paths import COLLECTION
-from . import bytecode
 
 if t.TYPE_CHECKING:
     from ansible import playbook as playbooks
@@ -74,15 +71,6 @@ ACTION_METHODS = (
 ANSIBLE = os.path.dirname(constants.__file__)
 LOADER = "ansible.module_utils._internal._ansiballz._loader"
 PROFILE = "legacy"  # how Ansible serializes the arguments and the result of a module that declares nothing else
-# Like the AnsiballZ wrapper, this imports nothing from the current folder or the script's.
-SCRIPT = """\
-#!{python}
-import sys
-del sys.path[: 0 if sys.flags.safe_path else 1]
-with open({launcher!a}, "rb") as file:
-    exec(compile(file.read(), file.name, "exec"))
-launch(*{arguments!a})
-"""
 
 
 class UnsupportedAnsibleError(AnsibleError):
@@ -163,70 +151,64 @@ def unlogged_output(action: ActionBase) -> Iterator[None]:
         options.no_log = original_no_log
 
 
-class UnpackedLocalModules(ActionBase):
-    """Runs the collection's modules from their installed files if they run on this machine, in Ansible's own Python.
+class ScriptedModules(ActionBase):
+    """Lets a subclass replace the AnsiballZ wrapper of our modules with a script, which Ansible starts as usual."""
 
-    Ansible would zip each module with all its imports, and Python would compile that source at every start. The module
-    still gets its own process, which Ansible starts as usual. Anywhere else, the module is packed.
-    """
+    def module_script(self, module: str, arguments: dict[str, object], variables: Variables) -> str | None:
+        """Return a script that passes ``arguments`` to LOADER, or None to pack the module.
+
+        ``variables`` are those of the host on which the module runs.
+        """
+        raise NotImplementedError
 
     def _configure_module(self, *args: t.Any, **kwargs: t.Any) -> t.Any:
         # A release of Ansible that passes other arguments, or has changed any part that we use, packs the module.
         with contextlib.suppress(*CHANGED, KeyError, ValueError):
-            if unpacked := self._unpacked_module(*args, **kwargs):
-                return unpacked
+            if scripted := self._scripted_module(*args, **kwargs):
+                return scripted
         return super()._configure_module(*args, **kwargs)
 
-    def _unpacked_module(
+    def _scripted_module(
         self, module_name: str, module_args: dict[str, object], task_vars: dict[str, t.Any]
     ) -> tuple[object, str] | None:
-        """Return ``(built module, its path)`` to run it from its installed files, or None if it must be packed."""
+        """Return ``(built module, its path)``, or None if the module must be packed."""
         from ansible.executor.module_common import _BuiltModule
 
-        return_type = ActionBase._configure_module.__annotations__["return"]
-        if return_type != "tuple[_BuiltModule, str]" or not self._shares_installation(task_vars):
+        if ActionBase._configure_module.__annotations__["return"] != "tuple[_BuiltModule, str]":
             return None
+        if host := self._task.delegate_to:
+            task_vars = {**task_vars["ansible_delegated_vars"][host], "inventory_hostname": host}
         path = module_loader.find_plugin(module_name, ".py", collection_list=self._task.collections) or ""
-        if not (name := _import_name(path)):
+        folder, module = os.path.split(path.removesuffix(".py"))
+        if folder != f"{COLLECTION}/plugins/modules" or not (python := self._plain_python(task_vars)):
+            return None
+        if not (script := self.module_script(module, loader_arguments(module, module_args), task_vars)):
             return None
         return _BuiltModule(
-            b_module_data=launch_script(name, module_args),
+            b_module_data=f"#!{python}\n{script}".encode(),
             module_style="new",
-            shebang=f"#!{sys.executable}",
+            shebang=f"#!{python}",
             serialization_profile=PROFILE,
         ), path
 
-    def _shares_installation(self, task_vars: dict[str, t.Any]) -> bool:
-        """Return whether the module has the controller's files, user and Python, and no setting needs AnsiballZ."""
-        transport = self._connection.transport
-        sees_files = transport == "local" or (transport == "warren.load._netns" and not _is_hidden_in_namespaces())
-        if not sees_files or self._connection.become or constants.DEFAULT_KEEP_REMOTE_FILES:
-            return False
-        if self._task.delegate_to:
-            task_vars = task_vars["ansible_delegated_vars"][self._task.delegate_to]
-        if constants.config.get_config_value("PYTHON_MODULE_RLIMIT_NOFILE", variables=task_vars):
-            return False
+    def _plain_python(self, variables: dict[str, t.Any]) -> str | None:
+        """Return the host's Python, or None if Ansible has yet to find it, or a setting needs AnsiballZ."""
+        python, file_limit = (
+            constants.config.get_config_value(name, variables=variables)
+            for name in ("INTERPRETER_PYTHON", "PYTHON_MODULE_RLIMIT_NOFILE")
+        )
+        if file_limit or constants.DEFAULT_KEEP_REMOTE_FILES:
+            return None
         try:
-            return bool(self._templar.template(task_vars.get("ansible_python_interpreter")) == sys.executable)
+            python = self._templar.template(python)
         except AnsibleError:
-            return False  # Ansible reports the error when it packs the module
+            return None  # Ansible reports the error when it packs the module
+        discovered: str | None = variables.get("ansible_facts", {}).get("discovered_interpreter_python")
+        return discovered if python in (None, "", "auto", "auto_silent") else str(python).strip()
 
 
-def _is_hidden_in_namespaces() -> bool:
-    folders = tuple(f"{folder}/" for folder in PRIVATE_FOLDERS)
-    return any(os.path.realpath(path).startswith(folders) for path in (COLLECTION, ANSIBLE))
-
-
-def _import_name(path: str) -> str | None:
-    """Return the import name of one of our modules, or of the one with which Ansible starts them asynchronously."""
-    folder, file = os.path.split(path)
-    if folder == f"{COLLECTION}/plugins/modules":
-        return f"ansible_collections.warren.load.plugins.modules.{file.removesuffix('.py')}"
-    return "ansible.modules.async_wrapper" if path == f"{ANSIBLE}/modules/async_wrapper.py" else None
-
-
-def launch_script(import_name: str, module_args: dict[str, object]) -> bytes:
-    """Return a script that runs an installed module. Raises TypeError if Ansible's loader takes other arguments."""
+def loader_arguments(module: str, module_args: dict[str, object]) -> dict[str, object]:
+    """Return the arguments of LOADER's run_module(), but for modlib_path. Raises TypeError if it takes others."""
     from ansible.executor import module_common
     from ansible.module_utils.common.json import Direction, get_module_encoder
 
@@ -235,20 +217,13 @@ def launch_script(import_name: str, module_args: dict[str, object]) -> bytes:
     arguments: dict[str, object] = {
         "json_params": params.encode(),
         "profile": PROFILE,
-        "module_fqn": import_name,
-        "modlib_path": os.path.normpath(f"{COLLECTION}/../../.."),
+        "module_fqn": f"ansible_collections.warren.load.plugins.modules.{module}",
         "extensions": {},
         "secrets": module_common._secrets._secret_masker.secrets_in_json(params),
         "init_globals": None,
     }
-    inspect.signature(importlib.import_module(LOADER).run_module).bind(**arguments)
-    return os.fsencode(
-        SCRIPT.format(
-            python=sys.executable,
-            launcher=os.path.join(os.path.dirname(__file__), "launcher.py"),
-            arguments=(COLLECTION, ANSIBLE, bytecode.CACHE, LOADER, arguments),
-        )
-    )
+    inspect.signature(importlib.import_module(LOADER).run_module).bind(**arguments, modlib_path="")
+    return arguments
 
 
 def module_result(action: ActionBase, output: str, decoded: dict[str, object]) -> dict[str, object]:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ...module_utils.node.system import standalone
+from . import archives
 
 COLLECTION = Path(__file__).resolve().parents[3]
 PACKAGE = "warren_simulator"
@@ -49,4 +49,4 @@ def files(collection: Path = COLLECTION) -> dict[str, bytes]:
 
 
 def build(collection: Path = COLLECTION) -> bytes:
-    return standalone.pack(files(collection))
+    return archives.pack(archives.with_packages(files(collection)))

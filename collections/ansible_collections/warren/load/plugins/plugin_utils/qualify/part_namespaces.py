@@ -17,8 +17,8 @@ from pathlib import Path
 
 from ansible import constants
 
-from ...module_utils.generator.side_by_side import namespaces
 from ...module_utils.node.inspection import host
+from ...module_utils.node.rounds import namespaces
 from ..paths import COLLECTION
 from ..series import launch
 from ..series.children import Children

@@ -19,7 +19,7 @@ from pathlib import Path
 
 from ansible import constants
 
-from ...module_utils.generator.side_by_side import namespaces
+from ...module_utils.node.rounds import namespaces
 from ...module_utils.node.state import state_folder
 from ..ansible_glue import bytecode
 from ..ansible_glue.command_line import FROM_PARENT, TAG_OPTIONS, for_child, options_of, playbook_folders

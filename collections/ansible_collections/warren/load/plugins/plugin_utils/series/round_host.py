@@ -11,9 +11,9 @@ import typing as t
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
-from ...module_utils.generator.side_by_side import work_folder
 from ...module_utils.generator.side_by_side.spec import SideResult, Spec
 from ...module_utils.node.inspection.host import parse_version
+from ...module_utils.node.rounds import work_folder
 from ..measure.tested_hosts import INTERNAL
 from ..results.results_error import ResultsError
 from ..run.state import Result

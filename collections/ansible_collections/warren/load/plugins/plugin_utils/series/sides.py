@@ -15,9 +15,9 @@ from collections.abc import Callable, Mapping
 from ansible.template import Templar
 
 from ...module_utils.files import ISSUED_CERTIFICATE, implies_tls, is_issued_certificate
-from ...module_utils.generator.side_by_side.namespaces import ADDRESSES
 from ...module_utils.generator.side_by_side.spec import SideSpec, Start
 from ...module_utils.generator.workload import workload
+from ...module_utils.node.rounds.namespaces import ADDRESSES
 from ...module_utils.text.units import duration_seconds
 from ..ansible_glue.ansible_compat import DataLoader
 from ..paths import COLLECTION

@@ -18,7 +18,7 @@ import socket
 from collections.abc import Iterator
 
 from ...module_utils.node.network import manager_network
-from ...module_utils.node.state import state_folder
+from ...module_utils.node.state import state_folder, trusted_paths
 from ...module_utils.node.system import process_table
 from ..ansible_glue import command_line, shell
 from .cluster import folders, former_state, sandbox_network
@@ -73,7 +73,7 @@ def cluster_problems(playbook: str, public: Public, cluster: Settings, their_uid
         command = follow_up("cluster-down") if must_stop else command_line.repeated()
         if cluster["_embedded"] and os.path.dirname(their_folder) != _state_dirs(public, their_uid)[0]:
             command = command.setting(warren_load_state_dir=os.path.dirname(their_folder))
-        noun, owner = "sandbox" if cluster["_embedded"] else "cluster", state_folder.user_name(their_uid)
+        noun, owner = "sandbox" if cluster["_embedded"] else "cluster", trusted_paths.user_name(their_uid)
         if both_run:
             text = f"This playbook leaves alone a second {noun}, which runs as {owner}; to delete it with its data"
         else:
@@ -89,7 +89,7 @@ def cluster_problems(playbook: str, public: Public, cluster: Settings, their_uid
     )
     if is_taken and owner_uid == their_uid and nearest_path in (our_folder, os.path.dirname(our_folder)):
         remedy = _folder_remedy(playbook, public, cluster, their_uid)
-        yield SettingsProblem(f"{nearest_path} belongs to {state_folder.user_name(their_uid)}, so {remedy}", True)
+        yield SettingsProblem(f"{nearest_path} belongs to {trusted_paths.user_name(their_uid)}, so {remedy}", True)
 
 
 def _folder_remedy(playbook: str, public: Public, cluster: Settings, their_uid: int) -> str:

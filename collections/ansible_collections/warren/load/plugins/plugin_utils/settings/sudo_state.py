@@ -20,12 +20,12 @@ from pathlib import Path
 
 from ansible import context
 
-from ...module_utils.node.state import state_folder
+from ...module_utils.node.state import code_tree, state_folder
 from ...module_utils.node.system import process_table
 from .other_account import has_network, other_uid
 
 CREATED = f"{state_folder.MARKER}-created"  # unlike MARKER, it says nothing about the folder's contents
-_CACHES = ("libraries", "packed", "programs")
+_CACHES = (code_tree.FOLDER, "libraries", "packed", "programs")
 # What a later playbook needs of a sandbox: the lock of a killed run, nodes that were not stopped, data and faults.
 _IN_USE_PATTERNS = ("locks/*.json", "*/pid.json", "*/data", "faults/*/fault.json")
 

@@ -1,6 +1,7 @@
 ---
 - name: Find the Warren program
-  warren.load._program_source:
+  warren.load._call:
+    call: _program_source
     source: "{{ binary_cluster.binary }}"
     sha256: "{{ lookup('warren.load._setting', 'binary_sha256') | default(omit, true) }}"
     dest: "{{ binary_cluster.programs_dir }}"
@@ -9,7 +10,8 @@
   when: binary_program is not defined or binary_pid_file != ''
 
 - name: Install the Warren program
-  warren.load._program:
+  warren.load._call:
+    call: _program
     files: "{{ binary_source.files }}"
     dest: "{{ binary_cluster.programs_dir if binary_in_place else binary_cluster.state_dir ~ '/programs' }}"
     # Nodes run a copy, so that one that starts after a rebuild still gets the cluster's build. A script may need the files beside it.

@@ -119,12 +119,12 @@ Cluster and program:
     description: Name of the network that connects the network namespace hosts. The inventory file sets it.
     default: warren
     incidental: true
-    plugin_options: [modules/_netns.name, inventory/netns.name, connection/_netns.network]
+    plugin_options: [inventory/netns.name, connection/_netns.network]
   netns_directory:
     description: Folder that stores the state and the files of the network namespace hosts. The inventory file sets it.
     default: /var/lib/warren-load-netns
     incidental: true
-    plugin_options: [modules/_netns.directory, inventory/netns.directory, connection/_netns.directory]
+    plugin_options: [inventory/netns.directory, connection/_netns.directory]
   wheels:
     description: A folder with the generator's libraries as wheels. See role C(generator).
     scope: node
@@ -291,7 +291,7 @@ Containers:
   image:
     description: Container image of the services. The name must include the registry.
     default: registry.k8s.io/pause:3.9
-    plugin_options: [modules/create.image, modules/hold.image, modules/_resume.image]
+    plugin_options: [modules/create.image, modules/hold.image]
   container_memory:
     description: >-
       Memory in MB that a real container needs, with its shim. A run is refused if a worker has too little. V(0) disables this check.

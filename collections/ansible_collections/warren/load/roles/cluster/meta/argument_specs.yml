@@ -581,7 +581,7 @@ argument_specs:
   manager_lock:
     short_description: Take or release the lock on the first manager
     description:
-      - Runs M(warren.load._run_lock) on the first manager. The module's options C(state), C(run_id), C(expiry) and C(force) come from the dictionary
+      - Takes or releases the lock on the first manager. The options C(state), C(run_id), C(expiry) and C(force) come from the dictionary
         C(cluster_locking).
       - Fails if another run holds the lock, unless C(cluster_locking.refuse) is false.
     options: {}

@@ -2,7 +2,8 @@
 # Updates the lock file that all controllers share.
 # If the lock's host is unreachable or not writable, the run is protected only by its claim, a service that reserves the cluster.
 - name: Update the lock on the first manager
-  warren.load._run_lock:
+  warren.load._call:
+    call: _run_lock
     path: "{{ cluster_settings.first_manager_dir }}/locks/run.json"
     cluster: "{{ cluster_settings.name }}"
     state: "{{ cluster_locking.state }}"

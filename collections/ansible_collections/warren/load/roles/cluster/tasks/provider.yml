@@ -1,5 +1,6 @@
 ---
 - name: Check the settings of the hosts
-  warren.load._check_settings:
+  warren.load._call:
+    call: _check_settings
     playbook: "{{ settings_playbook | default('') }}"
     errors: "{{ lookup('warren.load._hosts').errors }}"

@@ -10,7 +10,8 @@
     - containerd_archive is not file
 
 - name: Check what the build's own containerd needs
-  warren.load._process:
+  warren.load._call:
+    call: _process
     name: "{{ inventory_hostname }}"
     state: queried
     pid_file: "{{ containerd_cluster.worker_dir }}/pid.json"
@@ -59,7 +60,8 @@
       when: containerd_missing | length > 0
 
     - name: Start containerd
-      warren.load._process:
+      warren.load._call:
+        call: _process
         name: containerd
         argv: [containerd, --config, "{{ containerd_files }}/containerd.toml"]
         pid_file: "{{ containerd_dir }}/pid.json"
@@ -73,7 +75,8 @@
     - containerd_archive != ''
   block:
     - name: Create the folder for the image archive
-      warren.load._state_folder:
+      warren.load._call:
+        call: _state_folder
         path: "{{ containerd_dir }}"
 
     - name: Copy the image archive
@@ -85,7 +88,8 @@
           mode: "0600"
 
 - name: Start the registry for the image archive
-  warren.load._process:
+  warren.load._call:
+    call: _process
     name: The registry of {{ containerd_archive | basename }}
     argv:
       - "{{ ansible_playbook_python if containerd_here else 'python3' }}"

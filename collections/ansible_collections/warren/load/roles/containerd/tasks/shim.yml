@@ -11,7 +11,8 @@
   ansible.builtin.include_tasks: install.yml
 
 - name: Check that the build's containerd can use the new shim
-  warren.load._process:
+  warren.load._call:
+    call: _process
     name: "{{ inventory_hostname }}"
     state: queried
     pid_file: "{{ containerd_cluster.worker_dir }}/pid.json"

@@ -14,13 +14,15 @@
       changed_when: containerd_ended.stdout != ''
 
     - name: Stop containerd
-      warren.load._process:
+      warren.load._call:
+        call: _process
         name: containerd
         state: stopped
         pid_file: "{{ containerd_dir }}/pid.json"
 
 - name: Stop the registry
-  warren.load._process:
+  warren.load._call:
+    call: _process
     name: The registry
     state: stopped
     pid_file: "{{ item }}/registry.json"

@@ -4,7 +4,8 @@
   when: generator_python is defined
 
 - name: Install the libraries that send the load
-  warren.load._python_libraries:
+  warren.load._call:
+    call: _python_libraries
     requirements: "{{ generator_requirements }}"
     dest: "{{ generator_cluster.libraries_dir }}"
     cache: "{{ generator_cluster.packed_dir }}"

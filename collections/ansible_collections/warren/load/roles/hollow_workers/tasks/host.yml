@@ -17,7 +17,8 @@
   when: not hollow_workers_here
 
 - name: Start the hollow worker of this host
-  warren.load._process:
+  warren.load._call:
+    call: _process
     name: "{{ inventory_hostname }}"
     argv: "{{ hollow_workers_host_argv }}"
     # Restart the hollow workers if the cluster was recreated, because they are not registered with the new cluster.

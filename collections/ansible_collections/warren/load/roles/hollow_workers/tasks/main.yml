@@ -26,7 +26,8 @@
   when: hollow_workers_cluster.hollow_workers | int > 0 and hollow_workers_cluster.fleet.count == 0
 
 - name: Start the hollow workers
-  warren.load._process:
+  warren.load._call:
+    call: _process
     name: "{{ hollow_workers_cluster.fleet.name }}"
     argv: "{{ hollow_workers_argv }}"
     # Restart the hollow workers if the cluster was recreated, because they are not registered with the new cluster.

@@ -1,6 +1,7 @@
 ---
 - name: Start a process for each hollow worker
-  warren.load._process:
+  warren.load._call:
+    call: _process
     name: "{{ item }}"
     argv: "{{ hollow_workers_apart_argv }}"
     identity: "{{ hollow_workers_identity }}"

@@ -1,6 +1,7 @@
 ---
 - name: Stop the hollow workers
-  warren.load._process:
+  warren.load._call:
+    call: _process
     name: "{{ item }}"
     state: stopped
     pid_file: "{{ hollow_workers_cluster.dir }}/{{ item }}/pid.json"

@@ -1,6 +1,7 @@
 ---
 - name: List the VMs
-  warren.load._lima_vms:
+  warren.load._call:
+    call: _lima_vms
     state: listed
     mark: "{{ lima_hosts_asked.mark }}"
     limactl: "{{ lima_hosts_limactl }}"

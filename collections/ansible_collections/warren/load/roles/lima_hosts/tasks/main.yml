@@ -9,7 +9,8 @@
     - lima_hosts_image not in lima_hosts_images
 
 - name: Create and start the VMs
-  warren.load._lima_vms:
+  warren.load._call:
+    call: _lima_vms
     mark: "{{ lima_hosts_asked.mark }}"
     vms: "{{ lookup('ansible.builtin.template', 'vms.yaml.j2') | from_yaml }}"
     limactl: "{{ lima_hosts_limactl }}"

@@ -16,7 +16,8 @@
   when: not ansible_check_mode
 
 - name: Lock the cluster for this run
-  warren.load._run_lock:
+  warren.load._call:
+    call: _run_lock
     path: "{{ load_cluster.lock_file }}"
     cluster: "{{ load_cluster.name }}"
     run_id: "{{ lookup('warren.load._run', 'run_id') }}"

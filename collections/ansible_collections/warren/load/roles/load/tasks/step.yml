@@ -10,7 +10,8 @@
       register: load_step_error
 
     - name: Kill the processes of a task that timed out
-      warren.load._kill_step:
+      warren.load._call:
+        call: _kill_step
         step: "{{ lookup('warren.load._run', 'run_id') }}/{{ load_step.key }}"
         seconds: "{{ load_step_error.seconds }}"
       loop: "{{ load_step_error.timed_out_on | default([]) }}"

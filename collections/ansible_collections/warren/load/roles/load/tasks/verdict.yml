@@ -40,7 +40,8 @@
       when: not ansible_check_mode
 
     - name: Check the verdict
-      warren.load._fail:
+      warren.load._call:
+        call: _fail
         msg: "{{ load_verdict.reason }}"
         _summarised: "{{ load_verdict.summarised }}"
       when: load_verdict.fails

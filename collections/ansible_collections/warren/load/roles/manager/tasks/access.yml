@@ -16,9 +16,10 @@
   when: manager_cluster.tls == 'tls'
 
 - name: Wait for a leader, and get a client certificate if one is demanded
-  warren.load._admit:
+  warren.load._call:
+    call: _admit
     printed: "{{ manager_printed.stdout_lines | default([]) }}"
-  module_defaults: {group/warren.load.load: "{{ _manager_connection }}"}
+  module_defaults: {warren.load._call: "{{ _manager_connection }}"}
   register: manager_access
   delegate_to: "{{ manager_cluster.generator }}"
   vars:

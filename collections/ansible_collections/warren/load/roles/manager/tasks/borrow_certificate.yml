@@ -12,9 +12,10 @@
   no_log: true
 
 - name: Wait for a leader with that certificate
-  warren.load._admit:
+  warren.load._call:
+    call: _admit
     pem: "{{ manager_borrowed.stdout | default('') }}"
-  module_defaults: {group/warren.load.load: "{{ _manager_connection }}"}
+  module_defaults: {warren.load._call: "{{ _manager_connection }}"}
   delegate_to: "{{ manager_cluster.generator }}"
   vars:
     ansible_python_interpreter: "{{ manager_cluster.python }}"

@@ -22,7 +22,8 @@
       or lookup('ansible.builtin.file', manager_cluster.ca_file, rstrip=false) != manager_ca.content | b64decode
   block:
     - name: Create the folder for the CA certificate
-      warren.load._state_folder:
+      warren.load._call:
+        call: _state_folder
         path: "{{ manager_cluster.ca_file | dirname }}"
       delegate_to: "{{ manager_cluster.generator }}"
 

@@ -1,6 +1,7 @@
 ---
 - name: Find out how the running managers were started
-  warren.load._process:
+  warren.load._call:
+    call: _process
     name: "{{ inventory_hostname }}"
     state: queried
     pid_file: "{{ manager_pid_file }}"
@@ -23,10 +24,11 @@
     - manager_sizes | select('lt', manager_cluster.manager_hosts | length) | list | length > 0
 
 - name: Get a join token from the leader
-  warren.load._join_token:
+  warren.load._call:
+    call: _join_token
     role: manager
     printed: "{{ hostvars[manager_running[0]].manager_printed.stdout_lines | default([]) }}"
-  module_defaults: {group/warren.load.load: "{{ _manager_connection }}"}
+  module_defaults: {warren.load._call: "{{ _manager_connection }}"}
   register: manager_token
   run_once: true
   failed_when: false
@@ -50,7 +52,8 @@
     - not ansible_check_mode
 
 - name: Join the cluster
-  warren.load._process:
+  warren.load._call:
+    call: _process
     name: "{{ inventory_hostname }}"
     argv: >-
       {{ manager_program + ['manager', 'join', '--leader', manager_leader_address] + manager_token_flags + manager_addresses
@@ -93,10 +96,11 @@
 
 # A simulated manager opens its API only after it has joined.
 - name: Wait until the new managers follow the leader
-  warren.load._joined:
+  warren.load._call:
+    call: _joined
     role: manager
     nodes: "{{ manager_new }}"
-  module_defaults: {group/warren.load.load: "{{ manager_cluster.connection }}"}
+  module_defaults: {warren.load._call: "{{ manager_cluster.connection }}"}
   register: manager_members
   run_once: true
   delegate_to: "{{ manager_cluster.generator }}"
@@ -108,7 +112,8 @@
   when: manager_cluster.binary != '' and manager_new | length > 0
 
 - name: Give up on a manager that has not joined
-  warren.load._process:
+  warren.load._call:
+    call: _process
     name: "{{ inventory_hostname }}"
     state: stopped
     pid_file: "{{ manager_pid_file }}"

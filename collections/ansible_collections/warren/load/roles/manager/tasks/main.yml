@@ -16,7 +16,8 @@
   when: manager_cluster.errors | length > 0
 
 - name: Find running simulated managers
-  warren.load._process:
+  warren.load._call:
+    call: _process
     name: "{{ inventory_hostname }}"
     state: queried
     pid_file: "{{ manager_pid_file }}"
@@ -25,7 +26,8 @@
   when: manager_asks and manager_cluster.binary == ''
 
 - name: Start the first manager
-  warren.load._process:
+  warren.load._call:
+    call: _process
     name: "{{ inventory_hostname }}"
     argv: "{{ manager_program + ['cluster', 'init'] + manager_addresses + manager_flags }}"
     environment: "{{ {'HOME': manager_home} | combine(manager_cluster.environment) }}"

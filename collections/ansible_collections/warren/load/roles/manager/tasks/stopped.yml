@@ -1,6 +1,7 @@
 ---
 - name: Stop the manager
-  warren.load._process:
+  warren.load._call:
+    call: _process
     name: "{{ inventory_hostname }}"
     state: stopped
     pid_file: "{{ manager_pid_file }}"

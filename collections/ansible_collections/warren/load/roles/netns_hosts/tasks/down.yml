@@ -1,6 +1,7 @@
 ---
 - name: Find the hosts to remove
-  warren.load._netns:
+  warren.load._call:
+    call: _netns
     name: "{{ netns_hosts_name }}"
     directory: "{{ netns_hosts_directory }}"
     owner: "{{ netns_hosts_owner }}"
@@ -23,7 +24,8 @@
   when: netns_hosts_found.removed | length > 0
 
 - name: Remove the hosts
-  warren.load._netns:
+  warren.load._call:
+    call: _netns
     name: "{{ netns_hosts_name }}"
     directory: "{{ netns_hosts_directory }}"
     owner: "{{ netns_hosts_owner }}"

@@ -1,6 +1,7 @@
 ---
 - name: Find the hosts
-  warren.load._netns:
+  warren.load._call:
+    call: _netns
     directory: "{{ netns_hosts_directory }}"
     state: queried
   register: netns_hosts_listed

@@ -1,6 +1,7 @@
 ---
 - name: Create the hosts
-  warren.load._netns:
+  warren.load._call:
+    call: _netns
     name: "{{ netns_hosts_name }}"
     directory: "{{ netns_hosts_directory }}"
     owner: "{{ netns_hosts_owner }}"

@@ -1,6 +1,7 @@
 ---
 - name: Install the {{ simulator_purpose }}
-  warren.load._simulator_archive:
+  warren.load._call:
+    call: _simulator_archive
     dest: "{{ simulator_cluster.simulator }}"
   vars:
     simulator_purpose: "{{ 'simulator' if simulator_cluster.simulated else 'hollow workers' }}"

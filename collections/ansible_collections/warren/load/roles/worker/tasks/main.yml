@@ -9,7 +9,7 @@
   warren.load.cluster_info:
     wait_for: {leader: true}
     timeout: 30
-  module_defaults: &connection {group/warren.load.load: "{{ worker_cluster.connection }}"}
+  module_defaults: {group/warren.load.load: "{{ worker_cluster.connection }}"}
   register: worker_info
   run_once: true
   delegate_to: "{{ worker_cluster.generator }}"
@@ -35,9 +35,10 @@
 # Ask for a new join token, because the one that the manager printed at startup expires after a day.
 # If Warren refuses to issue a new token, the worker joins with the token printed at startup.
 - name: Get a new join token
-  warren.load._join_token:
+  warren.load._call:
+    call: _join_token
     printed: "{{ worker_printed.stdout_lines | default([]) }}"
-  module_defaults: *connection
+  module_defaults: {warren.load._call: "{{ worker_cluster.connection }}"}
   register: worker_issued
   failed_when: false
   run_once: true
@@ -50,7 +51,8 @@
     - not ansible_check_mode
 
 - name: Start the worker
-  warren.load._join:
+  warren.load._call:
+    call: _join
     name: "{{ inventory_hostname }}"
     argv: "{{ worker_argv + (['--token', worker_new_token] if worker_program.dialect == 'containers' else []) }}"
     # The token that the manager printed at startup identifies the cluster, so only a new cluster restarts the worker.
@@ -100,11 +102,12 @@
     worker_token: "{{ worker_printed.stdout_lines[0] | default('unknown') }}"
 
 - name: Wait for a registration or heartbeat of each new worker
-  warren.load._joined:
+  warren.load._call:
+    call: _joined
     role: worker
     nodes: "{{ worker_new }}"
     registered: "{{ worker_info['_registered'] }}"
-  module_defaults: *connection
+  module_defaults: {warren.load._call: "{{ worker_cluster.connection }}"}
   register: worker_members
   run_once: true
   delegate_to: "{{ worker_cluster.generator }}"
@@ -116,7 +119,8 @@
   when: worker_new | length > 0
 
 - name: Give up on a worker that has not joined
-  warren.load._process:
+  warren.load._call:
+    call: _process
     name: "{{ inventory_hostname }}"
     state: stopped
     pid_file: "{{ worker_cluster.worker_dir }}/pid.json"

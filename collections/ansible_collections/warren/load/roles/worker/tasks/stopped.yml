@@ -1,6 +1,7 @@
 ---
 - name: Stop the worker
-  warren.load._process:
+  warren.load._call:
+    call: _process
     name: "{{ inventory_hostname }}"
     state: stopped
     pid_file: "{{ worker_cluster.worker_dir }}/pid.json"

@@ -33,7 +33,7 @@ def test_only_a_start_needs_managers_that_can_join(playbook):
     running = [manager({"managers": "3", "dialect": "containers", "binary": "/w"})]
     settings = facts({"warren_load_wipe": True}, running=running, files=("/w",))
     task, templar = load("roles/cluster/tasks/main.yml", "Check", cluster_settings=settings, settings_playbook=playbook)
-    errors = templar.template(task["warren.load._check_settings"]["errors"])
+    errors = templar.template(task["warren.load._call"]["errors"])
     assert bool(errors) is (playbook in ("cluster-up", "run"))
 
 

@@ -48,6 +48,7 @@ RUN: Arguments = {
     "run_dir": {"type": "path"},
     "limits": {"type": "dict"},
     "_masked": {"type": "str", "no_log": True},
+    "_job": {"type": "dict"},
 }
 
 

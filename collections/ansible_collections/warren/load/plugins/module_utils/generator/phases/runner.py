@@ -41,6 +41,7 @@ from ...records.record import ABSENT
 from ...records.step import StepRecord
 from ...text import masking, untrusted
 from ..claims.claims import in_slices, renewing
+from ..engine import job
 from ..engine.loop import Stop, run
 from ..engine.reporter import Reporter, parse_limits
 from ..libraries import lacking
@@ -54,6 +55,8 @@ if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Coroutine, Mapping
 
     from _typeshed import DataclassInstance
+
+    from ...dispatch import Dispatcher
 
     OpenCluster = Callable[[], Awaitable[Cluster]]
 Options = t.TypeVar("Options", bound="DataclassInstance")
@@ -105,8 +108,10 @@ def options_of(kind: type[Options], params: Mapping[str, object]) -> Options:
     return kind(**{field.name: params[field.name] for field in dataclasses.fields(kind)})
 
 
-def _module(arguments: Arguments) -> AnsibleModule:
-    module = AnsibleModule(argument_spec=arguments, supports_check_mode=True)
+def _module(arguments: Arguments, dispatcher: Dispatcher | None) -> AnsibleModule:
+    if dispatcher:
+        dispatcher.params = dispatcher.validated(dispatcher.params["arguments"], arguments)
+    module = dispatcher or AnsibleModule(argument_spec=arguments, supports_check_mode=True)
     for library, error in (
         ("grpcio", GRPC_IMPORT_ERROR),
         ("protobuf", PROTOBUF_IMPORT_ERROR),
@@ -201,13 +206,14 @@ def run_phase(
     would_change: tuple[str, ...] = (),
     renews_claim: bool = True,
     follower: type[Follower] | None = None,
+    dispatcher: Dispatcher | None = None,
     **refinements: Mapping[str, object],
 ) -> None:
     """Run the coroutine function ``phase`` as the main function of an Ansible module, and exit the module.
 
     ``kind`` is the dataclass of the phase's options. If the class has a ``check_mode`` field, the phase handles check
     mode itself. If the class has a ``journaled()`` method, only the options that it returns are written to the journal.
-    ``refinements`` adds to the argument spec that follows from the class.
+    ``refinements`` adds to the argument spec that follows from the class. An internal module has a ``dispatcher``.
 
     The module reports ``changed`` if any measurement named in ``changing`` is nonzero. A read-only phase leaves it
     empty. In check mode, the measurements named in ``would_change`` count as well.
@@ -219,7 +225,7 @@ def run_phase(
 
     The module returns a StepRecord.
     """
-    module = _module(RUN | spec_of(kind, refinements))
+    module = _module(RUN | spec_of(kind, refinements), dispatcher)
     params = {**module.params, "check_mode": module.check_mode}
     work_dir, run_dir = Path(params["work_dir"]), Path(params["run_dir"] or params["work_dir"])
     step = params["step"] or name
@@ -274,10 +280,12 @@ def run_phase(
     try:
         for folder in (run_dir, work_dir):
             state_folder.make(str(folder.absolute()))
+        if params["_job"]:
+            job.detach(work_dir, params["_job"])
     except state_folder.StateFolderError as error:
         module.fail_json(msg=f"work_dir: {error}")
     except OSError as error:
-        module.fail_json(msg=f"work_dir: {work_dir} cannot be created ({error.strerror}).", **_disk_state(work_dir))
+        module.fail_json(msg=f"work_dir: {work_dir} cannot be written ({error.strerror}).", **_disk_state(work_dir))
     result = _run_or_fail(module, body, work_dir / f"{step}-error.txt") | _disk_state(run_dir)
     # Journal the result too, in case the controller is killed before it receives it.
     run_journal = journal.Journal(run_dir / "journal.jsonl")
@@ -293,6 +301,7 @@ def run_query(
     kind: type[Options],
     *,
     may_pin: bool = False,
+    dispatcher: Dispatcher | None = None,
     **refinements: Mapping[str, object],
 ) -> None:
     """Run ``query`` as the main function of a read-only Ansible module, and exit the module with its result.
@@ -300,7 +309,7 @@ def run_query(
     If ``may_pin`` is true and the leader is not among the listed managers, its certificate is trusted on first use. Set
     it for a query that runs before the load test, so that the run's plan can show that certificate.
     """
-    module = _module(spec_of(kind, refinements))
+    module = _module(spec_of(kind, refinements), dispatcher)
     params = {**module.params, "check_mode": module.check_mode}
 
     async def body(_stop: Stop) -> Mapping[str, object]:

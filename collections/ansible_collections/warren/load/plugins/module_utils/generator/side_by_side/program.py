@@ -22,10 +22,11 @@ from pathlib import Path
 
 from ...api.errors import WarrenError
 from ...node.processes import supervision
+from ...node.rounds import namespaces, work_folder
 from ...node.state import state_folder
 from ...records.sampling import SamplerResult
 from ..engine import loop
-from . import namespaces, side_records, trace, work_folder
+from . import side_records, trace
 from .round_load import EqualLoad, each
 from .round_profiler import RoundProfiler
 from .side import BrokeOffError, Side

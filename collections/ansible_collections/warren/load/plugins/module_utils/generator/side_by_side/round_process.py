@@ -15,9 +15,9 @@ import time
 import typing as t
 from pathlib import Path
 
+from ...node.rounds import namespaces, work_folder
 from ...node.state import state_folder
 from ..engine.status import Lease, Status
-from . import namespaces, work_folder
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator

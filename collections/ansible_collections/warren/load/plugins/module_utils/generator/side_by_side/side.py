@@ -16,6 +16,7 @@ from ...api.channel import HandshakeRefused, Security
 from ...api.cluster import Cluster, Manager
 from ...node.processes import identity, isolation, supervision, watched_stop
 from ...node.processes.targets import Target
+from ...node.rounds import namespaces
 from ...node.sampler import sampler
 from ...node.state import state_folder
 from ...node.system import process_table
@@ -24,7 +25,6 @@ from ...records.shapes import load
 from ..engine.recording import Recording
 from ..engine.reporter import Reporter
 from ..phases import admission
-from . import namespaces
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Sequence

@@ -9,13 +9,13 @@ No later measurement can be faster than this baseline, and a host that stalls he
 
 from __future__ import annotations
 
+import inspect
 import typing as t
 
 from ...api.channel import PLAINTEXT
 from ...api.dialect import Dialect
 from ...api.errors import WarrenError
 from ...api.lean_client import LeanClient
-from ...node.system.standalone import source
 from ...records.measurements.calls import Calibration
 from ...stats.summaries import number, summary
 from ..engine import null_server
@@ -47,7 +47,7 @@ async def calibrate(
     rate, size = min(max(rate, RATES[0]), RATES[1]), min(reply_bytes, MAX_REPLY_BYTES)
     calls = max(1, round(rate * seconds))
     offsets = schedule("poisson" if arrivals in RISING else arrivals, rate, calls, 0)
-    program = source(null_server).decode()
+    program = inspect.getsource(null_server)
     try:
         with null_server.running(program, size) as address:
             async with LeanClient(address, PLAINTEXT, Dialect.CONTAINERS) as client:

@@ -15,7 +15,7 @@ from dataclasses import replace
 
 from ...records.measurements.faults import Proof
 from ..processes import embedded_runtime, identity, supervision, warren_command
-from ..state import state_folder
+from ..state import state_folder, trusted_paths
 from ..system import process_program, process_table
 from .kind import FaultError, FaultRequest, InjectionPlan, MissedFault
 from .process import Kill
@@ -51,7 +51,7 @@ class Restart(Kill):
         if owner != os.geteuid():
             return (
                 f"Fault `{ask.kind}` would start {ask.name} as another user: run the playbook as "
-                f"{state_folder.user_name(owner)}, who started the cluster."
+                f"{trusted_paths.user_name(owner)}, who started the cluster."
             )
         return None
 

@@ -133,13 +133,13 @@ def arm(
         )
         with open(os.open(os.path.join(fault_dir, "lease"), os.O_WRONLY | os.O_CREAT, 0o600), "wb"):
             pass
-        program = standalone.write(os.path.join(fault_dir, "watchdog.pyz"), sys.modules[__name__])
+        program = standalone.command(sys.modules[__name__], fault_dir)
         _write_state(fault_dir, state)
         try:
             supervision.start(
                 supervision.SupervisedProgram(
                     name=f"the watchdog of fault {ask.kind}",
-                    argv=[sys.executable, "-I", program, fault_dir],
+                    argv=[*program, fault_dir],
                     pid_file=os.path.join(fault_dir, "pid.json"),
                     log_file=os.path.join(fault_dir, "log"),
                     chdir="/",

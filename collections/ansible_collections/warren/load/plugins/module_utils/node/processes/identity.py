@@ -17,7 +17,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from ..state import state_folder
+from ..state import state_folder, trusted_paths
 from ..system import process_table
 from . import warren_nodes
 
@@ -220,7 +220,7 @@ def _find_by_command_line(match: str, listens: str | None, kind: str | None) -> 
     if plausible:
         return None, f"{len(plausible)} processes on the host match"
     if matching:
-        owner = " and ".join(sorted(map(state_folder.user_name, process_table.user_ids(matching[0]))))
+        owner = " and ".join(sorted(map(trusted_paths.user_name, process_table.user_ids(matching[0]))))
         return None, (
             f"process {matching[0]} has the expected command line, but belongs to {owner}, "
             "not to root or the login user"

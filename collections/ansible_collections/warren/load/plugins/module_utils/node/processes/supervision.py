@@ -21,7 +21,7 @@ from ...records.measurements.start import StartCrashRow
 from ...records.record import ABSENT
 from ...text import untrusted
 from ...text.masking import masked, masked_end
-from ..state import state_folder
+from ..state import state_folder, trusted_paths
 from ..system import commands, ports, process_table, systemd
 from . import embedded, embedded_runtime, isolation, loop_disk, start_crash, warren_nodes
 from .identity import PidRecord, marker_environment, read_record, recover_record, running_record
@@ -403,7 +403,7 @@ def check_permissions(program: SupervisedProgram) -> None:
         (f"listen on {port}" for port in addresses if ports.is_forbidden(port)), ""
     )
     if forbidden_action:
-        user = state_folder.user_name(os.geteuid())
+        user = trusted_paths.user_name(os.geteuid())
         raise NeedsRootError(
             f"{program.name} cannot start: it needs to {forbidden_action}, which {user} is not allowed to do; run the "
             "playbook with sudo, or set ansible_become to true if this is a remote host."

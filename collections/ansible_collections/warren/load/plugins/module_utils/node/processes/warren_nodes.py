@@ -15,7 +15,7 @@ import os
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from ..state import state_folder
+from ..state import trusted_paths
 from ..system import addresses, process_program, process_table
 from . import warren_command
 
@@ -73,7 +73,7 @@ def find(kind: str, api_addresses: Sequence[str], name: str = "") -> tuple[int |
         ):
             ranks[process.pid] = (fit, process.command.node_id == name)
         else:  # any user can start a process that looks right, but only one can hold the port
-            owner = " and ".join(sorted(map(state_folder.user_name, process_table.user_ids(process.pid))))
+            owner = " and ".join(sorted(map(trusted_paths.user_name, process_table.user_ids(process.pid))))
             rejections.insert(0, f"process {process.pid} belongs to {owner}, not to root or the login user")
     best = [pid for pid, rank in ranks.items() if rank == max(ranks.values())]
     # A wrapper may look exactly like Warren, but it is the parent of the real process.

@@ -8,7 +8,6 @@ from __future__ import annotations
 import json
 import os
 import platform
-import sys
 import tarfile
 import time
 from collections.abc import Iterator, Sequence
@@ -70,11 +69,10 @@ def start(
     settings = {"targets": list(map(asdict, targets)), "run_id": run_id, **timing}
     path = os.path.join(folder, "settings.json")
     state_folder.write(path, json.dumps(settings))
-    program = standalone.write(os.path.join(folder, "profiler.pyz"), profiling)
     record, _seconds = supervision.start(
         supervision.SupervisedProgram(
             name="profiler",
-            argv=[sys.executable, "-I", program, path],
+            argv=[*standalone.command(profiling, folder), path],
             pid_file=os.path.join(folder, "pid.json"),
             log_file=os.path.join(folder, "log"),
             chdir=folder,

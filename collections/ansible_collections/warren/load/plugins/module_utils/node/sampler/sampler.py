@@ -11,7 +11,6 @@ import os
 import platform
 import shutil
 import statistics
-import sys
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict
@@ -120,11 +119,10 @@ def start(
     log_positions = {name: asdict(log_lines.end_position(path)) for name, path in log_paths.items() if path}
     for name, content in (("settings.json", settings), ("logs.json", log_positions)):
         state_folder.write(os.path.join(folder, name), json.dumps(content))
-    program = standalone.write(os.path.join(folder, "sampler.pyz"), resource_sampling)
     record, _seconds = supervision.start(
         supervision.SupervisedProgram(
             name="sampler",
-            argv=[sys.executable, "-I", program, os.path.join(folder, "settings.json")],
+            argv=[*standalone.command(resource_sampling, folder), os.path.join(folder, "settings.json")],
             pid_file=os.path.join(folder, "pid.json"),
             log_file=os.path.join(folder, "log"),
             chdir=folder,

@@ -1,7 +1,8 @@
 ---
 # Collects the processes and logs of all hosts in parallel. With cluster_evidence_dir, it also fetches them as an archive.
 - name: Create the folder for logs
-  warren.load._state_folder:
+  warren.load._call:
+    call: _state_folder
     path: "{{ cluster_evidence_dir }}"
   delegate_to: localhost
   connection: local

@@ -1,7 +1,8 @@
 ---
 # Asks for confirmation before stopping a cluster that a load test is using. Without a terminal, the answer is no.
 - name: Check whether a load test uses the cluster
-  warren.load._run_lock:
+  warren.load._call:
+    call: _run_lock
     path: "{{ cluster_settings.lock_file }}"
     cluster: "{{ cluster_settings.name }}"
     run_id: cluster-down

@@ -10,7 +10,8 @@
 
 # For a sandbox, this folder holds all of the cluster's files.
 - name: Remove the cluster's folder on the generator
-  warren.load._state_folder:
+  warren.load._call:
+    call: _state_folder
     path: "{{ cluster_settings.dir }}"
     state: absent
   vars:

@@ -1,7 +1,8 @@
 ---
 # Fails if a run is active. Otherwise stops the engines of dead runs, and removes their locks.
 - name: Remove the lock of an ended run
-  warren.load._run_lock:
+  warren.load._call:
+    call: _run_lock
     path: "{{ load_cluster.lock_file }}"
     runs_dir: "{{ load_cluster.dir }}/runs"
     state: absent

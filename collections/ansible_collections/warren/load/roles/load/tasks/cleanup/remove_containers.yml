@@ -17,7 +17,8 @@
     load_late: "{{ (load_run.load_cleanup | default({})).containers.services | default([]) | map(attribute='ids') | list }}"
   block:
     - name: Remove the containers of earlier runs
-      warren.load._containers:
+      warren.load._call:
+        call: _containers
         _sockets: "{{ lookup('warren.load._run', 'runtimes')[inventory_hostname].sockets.values() | unique | list }}"
         ids: "{{ [load_runs | rejectattr('key', 'in', load_going_on) | map(attribute='value') | list, load_late] | flatten | unique }}"
         # Omit the list of containers to keep if their owners are unknown: the cluster did not answer, or another Warren uses this containerd.

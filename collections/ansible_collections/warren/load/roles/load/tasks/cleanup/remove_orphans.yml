@@ -22,7 +22,8 @@
       when: load_proven and load_unowned | length > 0
 
     - name: Remove containers of unknown origin
-      warren.load._containers:
+      warren.load._call:
+        call: _containers
         _sockets: "{{ lookup('warren.load._run', 'runtimes')[inventory_hostname].sockets.values() | unique | list }}"
         ids: "{{ load_unowned | map('first') | list }}"
       register: load_orphans

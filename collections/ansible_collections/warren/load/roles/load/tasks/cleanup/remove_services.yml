@@ -51,7 +51,8 @@
         load_leftovers_deadline: "{{ load_cluster.cleanup_deadline }}"
       block:
         - name: Lock the cluster
-          warren.load._run_lock:
+          warren.load._call:
+            call: _run_lock
             path: "{{ load_cluster.lock_file }}"
             cluster: "{{ load_cluster.name }}"
             run_id: cleanup
@@ -81,7 +82,8 @@
             - load_left.services_left + load_left.containers_left > 0
       always:
         - name: Unlock the cluster
-          warren.load._run_lock:
+          warren.load._call:
+            call: _run_lock
             path: "{{ load_cluster.lock_file }}"
             run_id: cleanup
             state: absent

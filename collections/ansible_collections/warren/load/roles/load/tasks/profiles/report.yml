@@ -1,6 +1,7 @@
 ---
 - name: Evaluate the profiles
-  warren.load._profile_report:
+  warren.load._call:
+    call: _profile_report
     results: >-
       {{ load_capture_hosts | map('extract', hostvars, 'load_captured') | map('default', {}) | map(attribute='results', default=[])
          | flatten(levels=1) }}

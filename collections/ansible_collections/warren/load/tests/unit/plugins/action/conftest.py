@@ -16,6 +16,7 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
+from ansible_collections.warren.load.plugins.action import _call
 from ansible_collections.warren.load.plugins.plugin_utils.report import screen
 
 
@@ -48,9 +49,19 @@ def shown(monkeypatch):
 
 def make_action(plugin, arguments, *, check=False, variables=None, transport="local"):
     """Return the action of a task. It runs its commands on this machine, until ``_connection.broken`` is set."""
-    task = Mock(args=arguments, check_mode=check, async_val=0, no_log=False, delegate_to=None, module_defaults=[])
+
+    def new_task():
+        options = {"check_mode": check, "async_val": 0, "no_log": False, "delegate_to": None, "module_defaults": []}
+        return Mock(args=arguments, action="warren.load.any", copy=new_task, **options)
+
     host, loader = Host(), DataLoader()
     host.transport = transport
-    action = plugin.ActionModule(task, host, Mock(), loader, Templar(loader, variables or {}), Mock())
+    action = getattr(plugin, "ActionModule", plugin)(
+        new_task(), host, Mock(), loader, Templar(loader, variables or {}), Mock()
+    )
     action._low_level_execute_command = host.execute
     return action
+
+
+def make_call(name, arguments, **options):
+    return make_action(_call, {"call": name, **arguments}, **options)

@@ -24,11 +24,11 @@ from ansible.utils.vars import load_extra_vars
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
-from ansible_collections.warren.load.plugins.action import _check_settings
-from ansible_collections.warren.load.plugins.action._check_settings import _Check
 from ansible_collections.warren.load.plugins.filter._seconds import seconds
 from ansible_collections.warren.load.plugins.module_utils.node.system import process_table
 from ansible_collections.warren.load.plugins.plugin_utils.ansible_glue import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils.calls import check_settings
+from ansible_collections.warren.load.plugins.plugin_utils.calls.check_settings import _Check
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import host_facts
 from ansible_collections.warren.load.plugins.plugin_utils.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.run import cluster_lookup
@@ -43,7 +43,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations 
 from ansible_collections.warren.load.plugins.plugin_utils.settings.mistyped import SettingsProblem
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
-from .conftest import make_action
+from .conftest import make_call
 
 HOSTS = "[managers]\nm1\nm2\nm3\n[generators]\ng\n[all:vars]\nansible_connection=local\n"
 SANDBOX = "warren_load_sandbox=true\n"
@@ -269,7 +269,7 @@ def test_the_environment_is_not_read(check, monkeypatch):
 
 def test_the_tables_name_real_playbooks_and_settings():
     text = "".join(path.read_text() for path in Path(COLLECTION, "playbooks").glob("*.yml"))
-    assert set(re.findall(r"(?:settings_playbook|\{playbook|load_series): ([\w-]+)", text)) == set(unused.USED)
+    assert set(re.findall(r"(?:settings_playbook|, playbook|load_series): ([\w-]+)", text)) == set(unused.USED)
     assert set().union(*unused.USED.values(), unused.PER_NODE_SETTINGS, *unused.FAULT_KINDS.values()) == set(SETTINGS)
 
 
@@ -323,7 +323,7 @@ def act(load):
     def run(playbook, inventory=SANDBOX, errors=()):
         variables, _templar, _loader = load(inventory=inventory, ansible_play_batch=["localhost"])
         arguments = {"playbook": playbook, "errors": list(errors)}
-        return make_action(_check_settings, arguments, variables=variables).run(task_vars=variables)
+        return make_call("_check_settings", arguments, variables=variables).run(task_vars=variables)
 
     return run
 
@@ -360,7 +360,7 @@ def ordinary_user(monkeypatch, plain_shell):
 def test_an_untested_ansible_is_a_warning(act, monkeypatch):
     warnings = []
     monkeypatch.setattr(ansible_compat, "ansible_version", "99.0.0")
-    monkeypatch.setattr(_check_settings, "Display", lambda: Mock(warning=warnings.append))
+    monkeypatch.setattr(check_settings, "Display", lambda: Mock(warning=warnings.append))
     assert "failed" not in act("run")
     (warning,) = warnings
     assert warning.startswith("warren.load is not tested with ansible-core 99.0.0")

@@ -30,7 +30,7 @@ def test_the_documented_choices_are_those_that_the_code_knows(action, option, kn
     assert spec(action)[option]["choices"] == list(known)
 
 
-def test_documented_defaults_and_suboptions_are_applied():
-    result = ArgumentSpecValidator(spec("_lima_vms")).validate({"mark": "m", "vms": [{"name": "a", "role": "worker"}]})
-    assert result.error_messages == ["missing required arguments: definition found in vms"]
-    assert result.validated_parameters["state"] == "present"
+def test_documented_defaults_are_applied():
+    result = ArgumentSpecValidator(spec("_series")).validate({})
+    assert result.error_messages == ["missing required arguments: kind"]
+    assert result.validated_parameters["check_only"] is False

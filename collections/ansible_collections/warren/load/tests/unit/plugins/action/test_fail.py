@@ -5,15 +5,15 @@
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.action import _fail
+from ansible_collections.warren.load.plugins.plugin_utils.calls import beginning
 from ansible_collections.warren.load.plugins.plugin_utils.report import pending_junit
 
-from .conftest import make_action
+from .conftest import make_call
 
 
 def test_a_refusal_warns_if_junit_xml_cannot_record_it(tmp_path, monkeypatch):
-    monkeypatch.setattr(_fail, "MISSING", "No junit.xml is written.")
-    action = make_action(_fail, {"msg": "The inventory has no hosts."})
+    monkeypatch.setattr(beginning, "MISSING", "No junit.xml is written.")
+    action = make_call("_fail", {"msg": "The inventory has no hosts."})
     result = action.run(task_vars={pending_junit.REGISTERED: {"path": str(tmp_path / "junit.xml")}})
     assert (result["msg"], result["warnings"]) == ("The inventory has no hosts.", ["No junit.xml is written."])
     assert "warnings" not in action.run(task_vars={})  # a playbook that writes no junit.xml

@@ -7,20 +7,20 @@ from __future__ import annotations
 
 import errno
 import os
-from unittest.mock import Mock
+from unittest.mock import Mock, patch
 
 import pytest
 
-from ansible_collections.warren.load.plugins.action import _lima_vms as lima_vms
+from ansible_collections.warren.load.plugins.plugin_utils.calls import lima_vms
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_hosts import VmChanges
 
-from .conftest import make_action
+from .conftest import make_call
 
 
 def remove_vms(outcome):
-    action = make_action(lima_vms, {"state": "absent", "mark": "here"})
-    action._maker = lambda _options: Mock(down=Mock(side_effect=[outcome]))
-    return action.run(task_vars={})
+    action = make_call("_lima_vms", {"state": "absent", "mark": "here"})
+    with patch.object(lima_vms, "_maker", return_value=Mock(down=Mock(side_effect=[outcome]))):
+        return action.run(task_vars={})
 
 
 def test_any_vm_that_fails_fails_the_task_and_the_warnings_are_kept():

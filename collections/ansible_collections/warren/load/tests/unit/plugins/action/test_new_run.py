@@ -5,23 +5,23 @@
 from __future__ import annotations
 
 import os
-from unittest.mock import Mock
 
 import pytest
 
-from ansible_collections.warren.load.plugins.action import _new_run as new_run
+from ansible_collections.warren.load.plugins.plugin_utils.calls import beginning
+
+from .conftest import make_call
 
 WHOLE = {"groups": {"generators": ["localhost"]}, "ansible_play_hosts_all": ["manager-1", "localhost"]}
 
 
 def run(folder, *, check=False, **variables):
-    task = Mock(args={"results_dir": str(folder)}, check_mode=check, async_val=0, no_log=False)
-    return new_run.ActionModule(task, Mock(), Mock(), Mock(), Mock(), Mock()).run(task_vars=WHOLE | variables)
+    return make_call("_new_run", {"results_dir": str(folder)}, check=check).run(task_vars=WHOLE | variables)
 
 
 @pytest.fixture
 def home(tmp_path, monkeypatch):
-    monkeypatch.setattr(new_run, "callback_writes", lambda: False)
+    monkeypatch.setattr(beginning, "callback_writes", lambda: False)
     (tmp_path / "old").mkdir()
     (tmp_path / "latest").symlink_to("old")
     (tmp_path / "junit.xml").write_text("green")
@@ -35,7 +35,7 @@ def test_nothing_of_an_earlier_run_stands_for_the_new_one(home, monkeypatch):
     assert os.listdir(home) == ["old"]
     assert run(home)["removed"] == []
     assert run(home / "nowhere" / "results")["removed"] == []
-    monkeypatch.setattr(new_run, "callback_writes", lambda: True)
+    monkeypatch.setattr(beginning, "callback_writes", lambda: True)
     (home / "junit.xml").write_text("of this run")
     assert run(home)["removed"] == []
 

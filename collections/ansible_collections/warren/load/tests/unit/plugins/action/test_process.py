@@ -7,14 +7,13 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.action import _process as process
 from ansible_collections.warren.load.plugins.plugin_utils.ansible_glue.variables import SERVICE_VALUES
 
-from .conftest import make_action
+from .conftest import make_call
 
 
 def start_without_root(transport):
-    action = make_action(process, {}, transport=transport)
+    action = make_call("_process", {}, transport=transport)
     action._execute_module = lambda **_options: {"failed": True, "msg": "Use sudo.", "_needs_root": True}
     return action.run(task_vars={})
 
@@ -29,7 +28,7 @@ def test_on_a_remote_host_no_command_is_offered():
 
 
 def test_a_failure_is_masked_before_any_callback_sees_it():
-    action, line = make_action(process, {}), "cannot store MadeUp1salt"
+    action, line = make_call("_process", {}), "cannot store MadeUp1salt"
     failure = {"failed": True, "msg": line, "log_tail": [line], "_crash": {"stack": [line]}, "exception": line}
     action._execute_module = lambda **_options: failure
     result = action.run(task_vars={"_load_evaluated": {SERVICE_VALUES: '["MadeUp1salt"]'}})

@@ -12,14 +12,13 @@ from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
-from ansible.errors import AnsibleError
 
-from ansible_collections.warren.load.plugins.action import _profile_report as profile_report
 from ansible_collections.warren.load.plugins.action import profile
+from ansible_collections.warren.load.plugins.plugin_utils.calls import profile_report
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.record import HERE
 from ansible_collections.warren.load.tests.unit.plugins.plugin_utils.profiles.test_summary import earlier, row
 
-from .conftest import Host
+from .conftest import Host, make_call
 
 COLLECTION = Path(__file__).parents[4]
 
@@ -69,10 +68,7 @@ def report(shown):
     """Runs the report; returns what it returned and what it showed."""
 
     def report(check=False, **args):
-        task = Mock(args=args, check_mode=check, async_val=0, no_log=False)
-        return profile_report.ActionModule(task, Host(), Mock(), Mock(), Mock(), Mock()).run(None, {}), [
-            text for text, _how in shown
-        ]
+        return make_call("_profile_report", args, check=check).run(None, {}), [text for text, _how in shown]
 
     return report
 
@@ -98,8 +94,7 @@ def test_nothing_taken_leaves_nothing(tmp_path, report):
 
 
 def test_in_check_mode_nothing_is_read(tmp_path, report):
-    with pytest.raises(AnsibleError, match="does not support check mode"):
-        report(check=True, folder=str(tmp_path), show=True)
+    assert report(check=True, folder=str(tmp_path), show=True) == ({"changed": False}, [])
 
 
 @pytest.mark.parametrize("searched", ["results", "results/old/profiles"])

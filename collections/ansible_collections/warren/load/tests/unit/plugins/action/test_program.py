@@ -5,14 +5,12 @@
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.action import _program as program
-
-from .conftest import make_action
+from .conftest import make_call
 
 
 def test_a_binary_for_another_system_is_refused_before_the_upload(tmp_path):
     (binary := tmp_path / "warren.exe").write_bytes(b"MZ")
     files = {"any": {"path": str(binary), "sha256": "ab" * 32}}
-    result = make_action(program, {"files": files, "dest": str(tmp_path / "programs")}).run(task_vars={})
+    result = make_call("_program", {"files": files, "dest": str(tmp_path / "programs")}).run(task_vars={})
     assert result["failed"]
     assert result["msg"].startswith(f"{binary} was built for Windows, and this host is ")

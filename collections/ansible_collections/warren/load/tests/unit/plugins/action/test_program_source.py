@@ -11,10 +11,9 @@ from unittest.mock import Mock
 
 import pytest
 
-from ansible_collections.warren.load.plugins.action import _program_source as program_source
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_sources
 
-from .conftest import make_action
+from .conftest import make_call
 
 
 @pytest.mark.parametrize(
@@ -27,5 +26,5 @@ from .conftest import make_action
 def test_a_binary_that_cannot_be_read_is_one_sentence(tmp_path, monkeypatch, code, path, message):
     (tmp_path / "warren").touch()
     monkeypatch.setattr(program_sources, "sha256", Mock(side_effect=OSError(code, os.strerror(code), path)))
-    action = make_action(program_source, {"source": str(tmp_path / "warren"), "dest": str(tmp_path)})
+    action = make_call("_program_source", {"source": str(tmp_path / "warren"), "dest": str(tmp_path)})
     assert action.run(task_vars={}) == {"failed": True, "msg": message}

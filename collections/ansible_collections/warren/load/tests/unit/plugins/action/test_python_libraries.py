@@ -13,10 +13,9 @@ from unittest.mock import Mock
 
 import pytest
 
-from ansible_collections.warren.load.plugins.action import _python_libraries as python_libraries
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import wheels
 
-from .conftest import make_action
+from .conftest import make_call
 
 LINUX, INSTALLED = "3.12 x86_64 glibc 2.36", {"changed": False, "python": "/libraries/python"}
 
@@ -33,7 +32,7 @@ def install(tmp_path, monkeypatch):
 
     def run(*replies, check=False, transport="ssh"):
         arguments = {"requirements": ["jmespath"], "dest": "/libraries", "cache": str(tmp_path / "cache")}
-        action = make_action(python_libraries, arguments, check=check, transport=transport)
+        action = make_call("_python_libraries", arguments, check=check, transport=transport)
         action._execute_module = module = Mock(side_effect=[dict(reply) for reply in replies])
         action._make_tmp_path, action._transfer_file = lambda: str(tmp_path), shutil.copy
         action._fixup_perms2 = action._remove_tmp_path = Mock()

@@ -7,16 +7,15 @@ from __future__ import annotations
 
 import dataclasses
 
-from ansible_collections.warren.load.plugins.action import _run_lock as run_lock
 from ansible_collections.warren.load.plugins.module_utils.node.state import lock as locks
 
-from .conftest import make_action
+from .conftest import make_call
 
 
 def refusal(run_id):
     error = locks.Locked(locks.new_lock("sandbox", "other", 60.0, locks.uptime(), None))
     reply = {"failed": True, "msg": str(error), "holder": dataclasses.asdict(error.lock), "_advice": error.advice}
-    action = make_action(run_lock, {"run_id": run_id})
+    action = make_call("_run_lock", {"run_id": run_id})
     action._execute_module = lambda **_options: reply
     return action.run(task_vars={})["msg"]
 

@@ -13,7 +13,8 @@ import pytest
 from ansible import constants
 from ansible.parsing.vault import VaultLib, VaultSecretsContext
 
-from ansible_collections.warren.load.plugins.action import _check_settings, _series
+from ansible_collections.warren.load.plugins.action import _series
+from ansible_collections.warren.load.plugins.plugin_utils.calls import check_settings
 from ansible_collections.warren.load.plugins.plugin_utils.qualify import machine_needs
 from ansible_collections.warren.load.plugins.plugin_utils.results.plain_data import plain
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import collect_secrets
@@ -289,6 +290,6 @@ def test_resuming_compares_the_values_in_effect(series, kind, setting, resumes):
 def test_a_setting_beside_an_importing_playbook_is_not_dropped(series, folder, playbook, play_vars, fatal):
     files = {f"{folder}/ours.yml": "[]", f"{folder}/group_vars/all.yml": "warren_load_services: 7"}
     series.start("repeat", files=files, play_vars=play_vars, args=[f"{folder}/ours.yml"])
-    problems = list(_check_settings._Check(playbook, *series.parent.seen("localhost"))._unread_beside_playbook())
+    problems = list(check_settings._Check(playbook, *series.parent.seen("localhost"))._unread_beside_playbook())
     assert [problem.fatal for problem in problems] == fatal
     assert all("set warren_load_services in the import's `vars`" in problem.text for problem in problems)

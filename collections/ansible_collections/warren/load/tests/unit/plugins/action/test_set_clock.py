@@ -6,13 +6,12 @@ from __future__ import annotations
 import subprocess
 import sys
 import time
-from unittest.mock import Mock
 
 import pytest
 
-from ansible_collections.warren.load.plugins.action import _set_clock
+from ansible_collections.warren.load.plugins.plugin_utils.calls import set_clock
 
-from .conftest import make_action
+from .conftest import make_call
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the commands run in Linux VMs")
 
@@ -25,7 +24,7 @@ def correct(tmp_path, monkeypatch):
         mark, record = tmp_path / "mark", tmp_path / "set"
         if ours:
             mark.touch()
-        monkeypatch.setattr(_set_clock, "MARK", str(mark))
+        monkeypatch.setattr(set_clock, "MARK", str(mark))
         date = (
             f'date() {{ if [ "$1" = -s ]; then echo "$2" >{record}; else command date -d "{-lag} seconds" "$1"; fi; }}'
         )
@@ -34,9 +33,9 @@ def correct(tmp_path, monkeypatch):
             done = subprocess.run(["sh", "-c", f"{date}; {command}"], capture_output=True, text=True, check=False)
             return {"rc": done.returncode, "stdout": done.stdout, "stderr": done.stderr}
 
-        action = _set_clock.ActionModule(Mock(args={}, check_mode=check, async_val=0), *[Mock()] * 5)
+        action = make_call("_set_clock", {}, check=check)
         monkeypatch.setattr(action, "_low_level_execute_command", execute)
-        changed = action.act({}, {})["changed"]
+        changed = action.run(task_vars={})["changed"]
         return changed, float(record.read_text().lstrip("@")) - time.time() if record.exists() else None
 
     return correct
@@ -65,7 +64,7 @@ def test_a_clock_that_cannot_be_set_is_a_warning():
             return {"rc": 1, "stdout": "", "stderr": "date: Operation not permitted\n"}
         return {"rc": 0, "stdout": f"now={time.time() + 600:.6f}\n", "stderr": ""}
 
-    action = make_action(_set_clock, {})
+    action = make_call("_set_clock", {})
     action._low_level_execute_command = execute
     assert action.run(task_vars={"inventory_hostname": "worker-1"}) == {
         "changed": False,

@@ -11,9 +11,9 @@ from unittest.mock import Mock
 import pytest
 from ansible.errors import AnsibleError
 
-from ansible_collections.warren.load.plugins.action import _share
 from ansible_collections.warren.load.plugins.module_utils.generator.engine import shares
 from ansible_collections.warren.load.plugins.plugin_utils.actions import progress
+from ansible_collections.warren.load.plugins.plugin_utils.calls import share
 from ansible_collections.warren.load.plugins.plugin_utils.run.load.steps import lanes_of
 from ansible_collections.warren.load.tests.support.runs import make_run
 
@@ -28,21 +28,21 @@ def run(tmp_path, monkeypatch):
     groups = {"all": list(hosts), "managers": ["manager-1"], "generators": ["localhost", "second"]}
     run = make_run(tmp_path, "load", VARIABLES | {"groups": groups, "hostvars": hosts})
     run.state.generators["second"] = True
-    monkeypatch.setattr(_share, "Run", lambda _variables: run)
+    monkeypatch.setattr(share, "Run", lambda _variables: run)
     monkeypatch.setenv("HOME", str(tmp_path))
     return run
 
 
 @pytest.fixture
 def lanes(run):
-    lanes = lanes_of(run, _share._sleep)
+    lanes = lanes_of(run, share._sleep)
     lanes.post("latency.plan", {"rate": 10})
     return lanes
 
 
 @pytest.fixture
 def action():
-    return make_action(_share, {"step": "latency"})
+    return make_action(share.ShareAction, {"step": "latency"})
 
 
 def test_a_step_that_ended_without_a_plan_is_skipped(lanes, action):
@@ -61,7 +61,7 @@ def test_a_certificate_that_cannot_be_copied_is_the_reason(lanes, action):
 def test_a_host_that_stops_answering_is_the_reason(lanes, action, monkeypatch):
     def start_and_lose_the_host(*_arguments, **_options):
         action._connection.broken = True
-        return {"results_file": "job"}
+        return {"results_file": "job", "pid": 7}
 
     monkeypatch.setattr(progress, "UNRESPONSIVE_TIMEOUT", 0.0)
     action._execute_module = start_and_lose_the_host

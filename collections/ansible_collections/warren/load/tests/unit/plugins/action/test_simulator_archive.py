@@ -7,14 +7,14 @@ from __future__ import annotations
 
 import functools
 
-from ansible_collections.warren.load.plugins.action import _simulator_archive as simulator_archive
+from ansible_collections.warren.load.plugins.plugin_utils.deploy import simulator_archive
 
-from .conftest import make_action
+from .conftest import make_call
 
 
 def test_an_incomplete_collection_is_one_sentence(tmp_path, monkeypatch):
     monkeypatch.setattr(simulator_archive, "build", functools.partial(simulator_archive.build, tmp_path))
-    result = make_action(simulator_archive, {"dest": str(tmp_path / "simulator.pyz")}).run(task_vars={})
+    result = make_call("_simulator_archive", {"dest": str(tmp_path / "simulator.pyz")}).run(task_vars={})
     assert result["failed"]
     assert result["msg"].startswith("The simulator's sources cannot be read (")
     assert result["msg"].endswith(".py'): install the collection again.")

@@ -151,23 +151,10 @@ def test_every_module_is_of_a_phase_or_known_to_be_of_none():
     """A phase whose module is not listed would have no case, however it ended."""
     sources = {path.stem: path.read_text() for path in (COLLECTION / "plugins/modules").glob("*.py")}
     no_phase = NO_PHASE | {name for name in sources if name.startswith("_") and name not in junit.PHASE_OF}
-    assert set(sources) == set(junit.PHASE_OF) | no_phase
+    assert set(sources) == {name for name in junit.PHASE_OF if not name.startswith("_")} | no_phase
     without_module = {name for name, phase in PHASES.items() if phase.reported} - set(junit.PHASE_OF.values())
     assert without_module == {"reconnects"}  # a stage of the controller, which names its own phase
-    # _share sends a part of another step's calls, and that step's case fails with it.
-    # _edits lists the services around the user's tasks, which are no phase of ours.
-    # _victims and _replacements run within the step kill_containers, which gets its case from the results.
-    # So do the steps delete and unstartable, whose modules are _delete and _unstartable.
-    # _admit and _join* run while nodes start, and _remove_nodes after they stop, which are no phases.
-    callers = {name for name in no_phase if re.search(r"\brun_(phase|query)\(", sources[name])}
-    assert callers - {"_victims", "_replacements", "_delete", "_unstartable"} == {
-        "_share",
-        "_edits",
-        "_admit",
-        "_join_token",
-        "_joined",
-        "_remove_nodes",
-    }
+    assert not [name for name in no_phase if re.search(r"\brun_(phase|query)\(", sources[name])]
 
 
 @pytest.mark.parametrize(
@@ -347,7 +334,7 @@ def test_a_load_test_that_sent_no_load_is_red(monkeypatch, tmp_path, tasks):
 
 
 def test_another_playbook_leaves_the_report_of_the_load_test_alone(monkeypatch, tmp_path):
-    Run(monkeypatch, None, plays=[Play({"warren_load_results_dir": str(tmp_path)}, ["warren.load._process"])]).end()
+    Run(monkeypatch, None, plays=[Play({"warren_load_results_dir": str(tmp_path)}, ["warren.load._call"])]).end()
     assert os.listdir(tmp_path) == []
 
 
@@ -503,7 +490,7 @@ def test_the_phases_that_a_refused_run_never_reached_are_skipped(playing, monkey
 def test_a_node_that_crashed_at_start_up_is_reported_with_its_stack(playing):
     crash = {"node": "manager-1", "code": 2, "stack": ["panic: nil map", "raft.Open", "main.main"], "known": False}
     failure = {"msg": "It did not start.", "log_tail": "starting", "_crash": crash | {"last_lines": []}}
-    playing.callback.v2_runner_on_failed(result("warren.load._process", failure))
+    playing.callback.v2_runner_on_failed(result("warren.load._call", failure))
     assert ET.parse(playing.path).findtext(".//error[@message='It did not start.']").splitlines() == [
         "manager-1 crashed at start-up: panic: nil map",
         "  in raft.Open",
@@ -516,7 +503,7 @@ def test_a_node_that_crashed_at_start_up_is_reported_with_its_stack(playing):
     [(True, 0, "skipped"), (None, 0, "skipped"), (True, 1, "error"), (False, 0, "error")],
 )
 def test_a_host_that_a_green_run_did_without_is_no_error(playing, green, failures, state):
-    playing.callback.v2_runner_on_failed(result("warren.load._process", {"msg": "no route"}, name="Join", host="bad"))
+    playing.callback.v2_runner_on_failed(result("warren.load._call", {"msg": "no route"}, name="Join", host="bad"))
     playing.callback.v2_runner_on_ok(result("warren.load.judge", {"green": green, "judgements": []}))
     playing.end(failures=failures)
     assert playing.cases()["tasks", "[bad] Join"] == state

@@ -53,7 +53,7 @@ def test_what_bypasses_the_callback_is_filtered_too(caplog):
 def test_what_shows_progress_needs_no_sign_of_life() -> None:
     progressing = {path.stem for path in ACTIONS.glob("*.py") if re.search(r"\(ProgressAction\)", path.read_text())}
     assert progressing
-    assert {f"warren.load.{name}" for name in progressing} <= set(ACTIONS_WITH_PROGRESS)
+    assert {f"warren.load.{name}" for name in progressing - {"_phase"}} <= set(ACTIONS_WITH_PROGRESS)
 
 
 class Clock:

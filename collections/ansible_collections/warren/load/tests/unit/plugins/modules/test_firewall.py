@@ -32,11 +32,11 @@ PORTS = [API, f"{MANAGER}:7946", "127.0.0.1:9090", "0.0.0.0:8000", "0.0.0.0:8443
 WORKER, WORKER_6, STRANGER = "198.51.100.10", "2001:db8:198::10", "192.0.2.10"
 MODULE = """
 import json, sys
-from ansible_collections.warren.load.plugins.modules import _firewall
+from ansible_collections.warren.load.plugins.module_utils.node.calls import firewall_call
 params = {"hosts": [], "networks": []} | json.load(sys.stdin)
 try:
-    print(json.dumps(getattr(_firewall, sys.argv[1])(params, params.get("check", False))))
-except _firewall.FirewallError as error:
+    print(json.dumps(getattr(firewall_call, sys.argv[1])(params, params.get("check", False))))
+except firewall_call.FirewallError as error:
     print(json.dumps({"msg": str(error)}))
 """
 SERVER = """

@@ -19,7 +19,7 @@ from ansible.module_utils.testing import patch_module_args
 
 from ansible_collections.warren.load.plugins.module_utils.node.processes import supervision
 from ansible_collections.warren.load.plugins.module_utils.node.state import state_folder
-from ansible_collections.warren.load.plugins.modules import _process as process
+from ansible_collections.warren.load.plugins.modules import _node
 from ansible_collections.warren.load.tests.support import panics
 
 CODE = "import time; print('ready', flush=True); time.sleep(60)"
@@ -37,9 +37,10 @@ def run(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> Iterator[Run]:
         "ready_pattern": "ready",
     }
 
-    def run(**options: Any) -> dict[str, Any]:
-        with patch_module_args({**own, **options}), pytest.raises(SystemExit):
-            process.main()
+    def run(_ansible_check_mode=False, **options: Any) -> dict[str, Any]:
+        task = {"call": "_process", "arguments": own | options, "_ansible_check_mode": _ansible_check_mode}
+        with patch_module_args(task), pytest.raises(SystemExit):
+            _node.main()
         return json.loads(capsys.readouterr().out)
 
     yield run

@@ -11,8 +11,9 @@ import re
 import pytest
 from ansible.module_utils.testing import patch_module_args
 
+from ansible_collections.warren.load.plugins.module_utils.generator.phases import resume_call as resume
 from ansible_collections.warren.load.plugins.module_utils.node.state import lock as locks
-from ansible_collections.warren.load.plugins.modules import _resume as resume
+from ansible_collections.warren.load.plugins.modules import _generator
 
 KILLED, OTHER = "20261123-120102-4f1a", "20261123-130102-00aa"
 
@@ -30,8 +31,8 @@ def run(tmp_path, capsys):
     }
 
     def run(**options):
-        with patch_module_args({**own, **options}), pytest.raises(SystemExit):
-            resume.main()
+        with patch_module_args({"call": "_resume", "arguments": {**own, **options}}), pytest.raises(SystemExit):
+            _generator.main()
         return json.loads(capsys.readouterr().out)
 
     return run

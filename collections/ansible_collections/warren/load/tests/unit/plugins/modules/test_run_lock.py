@@ -8,16 +8,14 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import os
-import types
 
 import pytest
 
-from ansible_collections.warren.load.plugins.action._run_lock import ActionModule
+from ansible_collections.warren.load.plugins.module_utils.node.calls import run_lock_call as run_lock
 from ansible_collections.warren.load.plugins.module_utils.node.state import lock as locks
 from ansible_collections.warren.load.plugins.module_utils.node.state import state_folder
-from ansible_collections.warren.load.plugins.modules import _run_lock as run_lock
 from ansible_collections.warren.load.plugins.plugin_utils.actions.owners import owner
-from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import ReachingAction
+from ansible_collections.warren.load.tests.unit.plugins.action.conftest import make_call
 
 
 @pytest.mark.parametrize(
@@ -61,14 +59,13 @@ def test_cleanup_is_offered_only_for_an_owner_that_cannot_be_seen(pid):
     assert str(error).endswith(f"or stop its process {pid}." if pid else "if that run is dead.")
 
 
-def test_cleanup_is_not_offered_for_an_owner_that_runs_on_the_controller(monkeypatch):
+def test_cleanup_is_not_offered_for_an_owner_that_runs_on_the_controller():
     remote = locks.new_lock("sandbox", "one", 60.0, locks.uptime(), None)
     error = locks.Locked(dataclasses.replace(remote, controller=owner(os.getpid())))
     answer = {"failed": True, "msg": str(error), "holder": dataclasses.asdict(error.lock), "_advice": error.advice}
-    monkeypatch.setattr(ReachingAction, "act", lambda _self, _variables: answer)
-    action = ActionModule.__new__(ActionModule)
-    action._task = types.SimpleNamespace(args={"state": "absent", "force": True})
-    assert action.act({})["msg"].endswith(f"or stop its process {os.getpid()}.")
+    action = make_call("_run_lock", {"state": "absent", "force": True})
+    action._execute_module = lambda **_options: answer
+    assert action.run(task_vars={})["msg"].endswith(f"or stop its process {os.getpid()}.")
 
 
 @pytest.mark.parametrize("is_killed", [True, False])

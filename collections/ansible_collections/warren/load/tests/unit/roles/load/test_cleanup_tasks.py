@@ -39,7 +39,7 @@ OWNERS = {"load_owners": {"leader": "manager-1", "container_ids": {"": ["new"]}}
 def test_a_container_that_came_during_the_cleanup_is_no_orphan(tmp_path):
     collection = tmp_path / "collections/ansible_collections/warren/load"
     (collection / "plugins/modules").mkdir(parents=True)
-    (collection / "plugins/modules/_containers.py").write_text(STUB)
+    (collection / "plugins/modules/_call.py").write_text(STUB)
     (collection / "plugins/lookup").mkdir()
     (collection / "plugins/lookup/_run.py").write_text(LOOKUP)
     (collection / "roles").symlink_to(COLLECTION / "roles")

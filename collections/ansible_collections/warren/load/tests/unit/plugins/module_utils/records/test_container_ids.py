@@ -8,7 +8,7 @@ from types import SimpleNamespace
 
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.generator.polling.record_watch import ContainerRecorder
-from ansible_collections.warren.load.plugins.module_utils.node.containers.containers_call import ids_by_run
+from ansible_collections.warren.load.plugins.module_utils.node.calls.containers_call import ids_by_run
 from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 from ansible_collections.warren.load.plugins.module_utils.records import journal
 from ansible_collections.warren.load.plugins.module_utils.records.container_ids import (

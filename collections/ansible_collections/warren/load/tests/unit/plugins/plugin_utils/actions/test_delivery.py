@@ -13,10 +13,10 @@ from types import SimpleNamespace
 import pytest
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
-from ansible_collections.warren.load.plugins.plugin_utils.actions.delivery import DeliveringAction
+from ansible_collections.warren.load.plugins.plugin_utils.calls.uploads import _deliver
 
 
-class Action(DeliveringAction):
+class Action:
     """An action whose upload ends in ``error``, after a part of the file has arrived."""
 
     def __init__(self, folder, error):
@@ -37,13 +37,13 @@ class Action(DeliveringAction):
 
 @pytest.mark.parametrize("error", [AnsibleError, OSError])
 def test_a_failed_upload_fails_the_task_in_one_line_and_leaves_nothing(tmp_path, error):
-    result = Action(tmp_path / "upload", error("scp:\n  no space left")).deliver("warren", "The program", {}, {})
+    result = _deliver(Action(tmp_path / "upload", error("scp:\n  no space left")), {}, "warren", "The program", {})
     assert result == {"failed": True, "msg": "The program could not be copied to this host: scp: no space left"}
     assert list(tmp_path.iterdir()) == []
 
 
 def test_a_lost_connection_is_not_mistaken_for_a_failed_upload(tmp_path):
     with pytest.raises(AnsibleConnectionFailure, match="connection lost"):
-        Action(tmp_path / "upload", AnsibleConnectionFailure("connection lost")).deliver(
-            "warren", "The program", {}, {}
+        _deliver(
+            Action(tmp_path / "upload", AnsibleConnectionFailure("connection lost")), {}, "warren", "The program", {}
         )

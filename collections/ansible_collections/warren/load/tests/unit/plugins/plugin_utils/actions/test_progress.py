@@ -17,9 +17,6 @@ import pytest
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.template import Templar
 
-from ansible_collections.warren.load.plugins.action import cleanup
-from ansible_collections.warren.load.plugins.module_utils.node.state import lock
-from ansible_collections.warren.load.plugins.module_utils.node.system import process_table
 from ansible_collections.warren.load.plugins.plugin_utils.actions import polling, progress, progress_display
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import (
     ProgressAction,
@@ -87,6 +84,11 @@ def shell(command):
     return {"rc": done.returncode, "stdout": done.stdout, "stderr": done.stderr}
 
 
+@pytest.fixture(autouse=True)
+def _quick_polls(monkeypatch):
+    monkeypatch.setattr(polling, "POLL", 0.005)
+
+
 def poll_by_shell(work_dir, results_file, pid):
     return parse_poll(shell(poll_command(shlex.quote, work_dir, results_file, pid))["stdout"])
 
@@ -101,7 +103,7 @@ def test_a_poll_reads_both_files_and_renews_the_lease(tmp_path, poll):
     assert (work / "lease").exists()
     os.utime(work / "lease", (1, 1))
     (work / "status.json").write_text('{"text": "31 of 50", "pid": 4711}\n')
-    result_file.write_text('{"started": true, "finished": false, "ansible_job_id": "j1.2"}')
+    result_file.touch()
     second = poll(str(work), str(result_file), None)
     assert second.status["text"] == "31 of 50"
     assert second.result is None
@@ -125,12 +127,10 @@ def test_a_poll_does_not_renew_a_lease_that_was_revoked(tmp_path, poll):
     assert not (tmp_path / "lease").exists()
 
 
-def test_a_local_pause_ends_when_the_result_comes(tmp_path, monkeypatch):
-    (tmp_path / "job").write_text(STUB)
-    (tmp_path / "job.tmp").write_text("{}")
+def test_a_local_poll_ends_when_the_result_comes(tmp_path, monkeypatch):
     sleeps = []
-    monkeypatch.setattr("time.sleep", lambda seconds: sleeps.append((tmp_path / "job.tmp").rename(tmp_path / "job")))
-    polling.pause_here(60, str(tmp_path / "job"))
+    monkeypatch.setattr("time.sleep", lambda _seconds: sleeps.append((tmp_path / "job").write_text('{"changed": 1}')))
+    assert polling.poll_here(str(tmp_path), str(tmp_path / "job"), None).result == {"changed": 1}
     assert len(sleeps) == 1
 
 
@@ -152,13 +152,13 @@ def test_a_poll_that_was_cut_off_is_none(text):
 
 
 class Action(ProgressAction):
-    """The action with a host that is played: a list of what each poll sees, after ``prepare`` and the start."""
+    """The action with a host that is played: a list of what each poll sees, after the start."""
 
     phase = "create"
     _templar, _loader = Templar(), None
 
     def __init__(self, polls, *, check=False, args=None):
-        quote = type("Shell", (), {"quote": staticmethod(shlex.quote), "set_option": lambda *_option: None})()
+        quote = type("Shell", (), {"quote": staticmethod(shlex.quote)})()
         self._connection = type("Connection", (), {"_shell": quote, "transport": "ssh"})()
         self._task = type(
             "Task",
@@ -174,10 +174,10 @@ class Action(ProgressAction):
         self.commands = []
         self.limits = []
 
-    def _execute_module(self, module_name=None, module_args=None, task_vars=None, wrap_async=False):
-        if wrap_async:
-            self.limits.append(self._task.async_val)
-            return {"ansible_job_id": "j1.2", "results_file": "/jobs/j1.2", "started": True, "finished": False}
+    def _execute_module(self, module_name=None, module_args=None, task_vars=None):
+        if job := (module_args or {}).get("_job"):
+            self.limits.append(job["seconds"])
+            return {"results_file": "/jobs/j1.2", "pid": 6}
         return {"changed": False, "ran": "directly"}
 
     def _low_level_execute_command(self, command):
@@ -191,13 +191,6 @@ class Action(ProgressAction):
 
     def _parse_returned_data(self, res, profile):
         return json.loads(res["stdout"])
-
-
-class CleanupAction(Action):
-    takes_lease_back = cleanup.ActionModule.takes_lease_back
-
-
-STUB = '{"started": true, "finished": false}'
 
 
 def seen(status="", result="", alive="unknown"):
@@ -220,31 +213,28 @@ def screen(monkeypatch):
 def test_the_result_is_the_module_s_and_nothing_is_left(screen):
     action = Action(
         [
-            seen("", STUB),
-            seen('{"text": "1 of 2 services created"}', STUB),
-            seen('{"text": "2 of 2 services created"}', '{"changed": true, "created": 2, "ansible_job_id": "j1.2"}'),
+            seen('{"text": "1 of 2 services created"}'),
+            seen('{"text": "2 of 2 services created"}', '{"changed": true, "created": 2}'),
         ]
     )
     assert action.run() == {"changed": True, "created": 2}
     assert screen == ["create     2 of 2 services created"]
-    assert "rm -f /w/status.json" in action.commands[0]
     assert action.commands[-1] == "rm -f /jobs/j1.2"
     assert action.limits == [70]
-    assert action._task.async_val == 0
 
 
 @pytest.mark.parametrize(
     ("last", "reason"),
     [
-        (seen('{"pid": 7}', STUB, "no"), "its process (7) is gone and left no result"),
-        (seen(), "it has reported nothing for 60 s"),
-        (seen('{"pid": 7}', STUB, "yes"), "there is no result 130 s after its start"),
+        (seen('{"pid": 7}', "", "no"), "its process (7) is gone and left no result"),
+        (seen(alive="no"), "its process (6) is gone and left no result"),
+        (seen('{"pid": 7}', "", "yes"), "there is no result 130 s after its start"),
         (
-            seen("", '{"failed": true, "msg": "Timeout exceeded", "child_pid": 3}'),
+            seen("", '{"_timed_out": true}'),
             "it was killed 60 s after its deadline",
         ),
         (
-            seen("", '{"failed": true, "data": "", "stderr": "", "msg": "Traceback (most recent call last)"}'),
+            seen("", '{"_crashed": ""}'),
             "its process ended (apparently killed)",
         ),
         (AnsibleConnectionFailure("gone"), "the host has not answered for 60 s"),
@@ -263,7 +253,7 @@ def test_what_goes_wrong_is_one_sentence(screen, last, reason):
 def test_the_time_left_does_not_count_the_warm_up(screen):
     counts = [0] * 20 + list(range(1, 30))
     status = {"total": 100, "unit": "calls"}
-    polls = [seen(json.dumps({"text": f"{done} calls", "done": done, **status}), STUB) for done in counts]
+    polls = [seen(json.dumps({"text": f"{done} calls", "done": done, **status})) for done in counts]
     Action([*polls, seen("", '{"changed": true}')]).run()
     done, minutes, seconds = map(int, re.findall(r"\d+", screen[2]))
     assert screen[2].endswith(" left")
@@ -272,9 +262,7 @@ def test_the_time_left_does_not_count_the_warm_up(screen):
 
 @pytest.mark.parametrize("unit", ["containers", "steps", "records", "rollouts"])
 def test_a_wait_for_warren_shows_no_time_left(screen, unit):
-    polls = [
-        seen(json.dumps({"text": f"{done} done", "done": done, "total": 100, "unit": unit}), STUB) for done in range(50)
-    ]
+    polls = [seen(json.dumps({"text": f"{done} done", "done": done, "total": 100, "unit": unit})) for done in range(50)]
     Action([*polls, seen("", '{"changed": true}')]).run()
     assert len(screen) > 2
     assert not any(line.endswith(" left") for line in screen)
@@ -282,7 +270,7 @@ def test_a_wait_for_warren_shows_no_time_left(screen, unit):
 
 def test_a_host_that_is_away_for_a_while_does_no_harm(screen):
     away = AnsibleConnectionFailure("away")
-    assert Action([seen("", STUB), *[away] * 50, seen("", '{"changed": true}')]).run() == {"changed": True}
+    assert Action([seen(""), *[away] * 50, seen("", '{"changed": true}')]).run() == {"changed": True}
 
 
 def test_a_module_that_fails_says_so_itself(screen):
@@ -304,7 +292,7 @@ def test_ansible_may_read_results_in_other_ways(screen, kind, monkeypatch):
 
 
 def test_a_module_is_not_killed_for_the_time_in_which_it_reads_a_long_journal(screen):
-    action = Action([*[seen('{"text": "reading the journal"}', STUB)] * 400, seen(result='{"changed": true}')])
+    action = Action([*[seen('{"text": "reading the journal"}')] * 400, seen(result='{"changed": true}')])
     action.reading_seconds = 400
     assert action.run() == {"changed": True}
     assert action.limits == [470]
@@ -324,49 +312,13 @@ def test_check_mode_runs_nothing():
     assert action.run() == {"changed": False, "ran": "directly"}
 
 
-def test_a_lease_that_was_taken_away_keeps_out_every_phase_but_cleanup(screen, tmp_path, monkeypatch):
-    until_revoked = 'for _ in $(seq 300); do [ -L "$0" ] && exit; sleep 0.1; done'
-    engine = subprocess.Popen(["sh", "-c", until_revoked, tmp_path / "cleanup/lease"])
-    work = tmp_path / "cleanup"
-    work.mkdir()
-    (work / "status.json").write_text(
-        json.dumps({"pid": engine.pid, "pid_start": process_table.start_time(engine.pid)})
-    )
-    (work / "lease").touch()
-    assert lock.stop_abandoned_runs(str(tmp_path), 10) == ["cleanup"]
-    engine.wait()
-    for action_class, prepared in ((Action, False), (CleanupAction, True)):
-        action = action_class([seen("", '{"changed": true}')], args={"work_dir": str(work)})
-        play = action._low_level_execute_command
-
-        def really(command, play=play):
-            return play(command) if command.startswith("touch") else shell(command)
-
-        monkeypatch.setattr(action, "_low_level_execute_command", really)
-        assert ("failed" not in action.run()) is prepared
-
-
-@pytest.mark.skipif(os.geteuid() != 0, reason="another user's folder needs root to make it")
-def test_nothing_is_written_in_a_folder_of_another_user(screen, tmp_path, monkeypatch):
-    """Their lease may be a link, and root would write where it leads."""
-    work, ours = tmp_path / "work", tmp_path / "passwd"
-    work.mkdir()
-    ours.write_text("root")
-    (work / "lease").symlink_to(ours)
-    os.chown(work, 65534, 65534)
-    action = Action([seen("", "{}")], args={"work_dir": str(work)})
-    monkeypatch.setattr(action, "_low_level_execute_command", shell)
-    assert f"the folder {work} cannot be written (it belongs to another user)" in action.run()["msg"]
-    assert ours.read_text() == "root"
-
-
 def test_without_a_work_dir_the_module_itself_complains(screen):
     assert Action([""], args={"deadline": 3}).run() == {"changed": False, "ran": "directly"}
 
 
 @pytest.mark.parametrize("how", ["SIGINT", "SIGTERM", "killed"])
 def test_when_ansible_playbook_ends_the_engine_loses_its_lease(screen, monkeypatch, how):
-    action = Action([seen('{"pid": 7}', STUB, "yes")])
+    action = Action([seen('{"pid": 7}', "", "yes")])
 
     def pause(seconds):
         if how == "killed":
@@ -387,7 +339,7 @@ def test_a_host_that_cannot_be_reached_is_a_failure(screen, monkeypatch):
         raise AnsibleConnectionFailure("no route to\nhost.")
 
     action = Action([""])
-    monkeypatch.setattr(action, "_low_level_execute_command", unreached)
+    monkeypatch.setattr(action, "_execute_module", unreached)
     result = action.run()
     assert result["failed"]
     assert "the host cannot be reached (no route to host); its progress is recorded" in result["msg"]
@@ -400,21 +352,8 @@ def test_a_host_that_cannot_be_reached_is_a_failure(screen, monkeypatch):
     assert result["msg"].startswith("generator-1: the host cannot be reached (no route to host).")
 
 
-@pytest.mark.parametrize("writable", [True, False])
-def test_a_job_needs_no_home(screen, monkeypatch, tmp_path, writable):
-    monkeypatch.setenv("HOME", str(tmp_path) if writable else os.devnull)
-    work = str(tmp_path / "work")
-    action = Action([seen("", '{"changed": true}')], args={"work_dir": work, "deadline": "10"})
-    options: dict[str, str] = {}
-    played = action._low_level_execute_command
-    monkeypatch.setattr(action._connection._shell, "set_option", options.__setitem__)
-    monkeypatch.setattr(action, "_low_level_execute_command", lambda text: (shell if "umask" in text else played)(text))
-    assert action.run() == {"changed": True}
-    assert options == ({} if writable else {"async_dir": work})
-
-
 def test_a_module_that_must_stop_loses_its_lease_and_is_not_awaited_for_long(screen):
-    action = Action([seen("", STUB)], args={"work_dir": "/w", "deadline": 3000})
+    action = Action([seen("")], args={"work_dir": "/w", "deadline": 3000})
     action.must_stop = lambda *, is_silent: is_silent
     assert "it has no result 45 s after it was told to stop" in action.run()["msg"]
     assert "ln -sfn /w/lease.taken/nowhere /w/lease" in action.commands
@@ -424,8 +363,7 @@ def test_a_work_folder_in_the_home_is_expanded_before_it_is_quoted(screen):
     action = Action([seen("", '{"changed": true}')], args={"work_dir": "~/work"})
     action._remote_expand_user = lambda path: path.replace("~", "/home/load")
     assert action.run() == {"changed": True}
-    assert "mkdir -p /home/load/work " in action.commands[0]
-    assert action.commands[1].startswith("touch /home/load/work/lease ")
+    assert action.commands[0].startswith("touch /home/load/work/lease ")
 
 
 @pytest.mark.parametrize("reply", [{"failed": True, "msg": "no Python", "results_file": "/jobs/j1.2"}, {"rc": 0}])
@@ -437,7 +375,7 @@ def test_a_module_that_did_not_start_in_the_background_is_not_polled(screen, rep
 
 def test_a_request_for_a_profile_is_relayed_once_and_the_module_keeps_running(screen):
     request = {"reason": "calls", "number": 1}
-    asking = seen(json.dumps({"text": "1 of 2", "capture": request}), STUB)
+    asking = seen(json.dumps({"text": "1 of 2", "capture": request}))
     first = Action([asking])
     first.relays_captures = True
     early = first.run()
@@ -453,7 +391,7 @@ def test_a_request_for_a_profile_is_relayed_once_and_the_module_keeps_running(sc
 
 @pytest.mark.parametrize(("done", "job"), [(0, "/jobs/j1.2"), (1, None)])
 def test_a_task_returns_early_only_if_nothing_is_done_in_time(screen, done, job):
-    polls = [seen(json.dumps({"done": done}), STUB)] * 20
+    polls = [seen(json.dumps({"done": done}))] * 20
     action = Action([*polls, seen("", '{"changed": true}')], args={"work_dir": "/w", "ask_after": "10"})
     assert action.run().get("job") == job
     assert time.monotonic() == pytest.approx(10 if job else 19, abs=1)
@@ -480,7 +418,7 @@ def test_a_result_survives_a_connection_that_is_lost_just_afterwards(screen):
 
 
 def test_an_interrupted_task_ends_even_if_the_lease_cannot_be_revoked(screen, monkeypatch):
-    action = Action([seen("", STUB)])
+    action = Action([seen("")])
     unreachable_for(action, "ln ")
     monkeypatch.setattr("time.sleep", lambda _seconds: signal.raise_signal(signal.SIGINT))
     with pytest.raises(progress.Ended):

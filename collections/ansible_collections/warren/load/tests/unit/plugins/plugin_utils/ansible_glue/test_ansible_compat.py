@@ -209,11 +209,6 @@ def test_output_is_logged_again_after_a_failed_copy():
     assert not options.no_log
 
 
-@pytest.mark.parametrize(("file", "name"), [("async_wrapper.py", "ansible.modules.async_wrapper"), ("ping.py", None)])
-def test_only_ansibles_async_wrapper_is_run_unpacked(file, name):
-    assert ansible_compat._import_name(f"{ansible_compat.ANSIBLE}/modules/{file}") == name
-
-
 def test_a_templated_module_is_accepted_without_a_warning(tmp_path, capfd):
     (tmp_path / "own.yml").write_text("- action: '{{ module }}'\n")
     loader = DataLoader()

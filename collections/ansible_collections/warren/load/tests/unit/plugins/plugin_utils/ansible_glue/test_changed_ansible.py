@@ -29,7 +29,7 @@ PRIVATE = (
     "utils.vars",
     "module_utils.generator.polling.json",
 )
-MODULE = {"module_name": "_state_folder", "module_args": {}, "task_vars": {}}
+MODULE = {"module_name": "host_info", "module_args": {}, "task_vars": {}}
 
 
 def test_the_file_can_be_imported_without_any_private_module(monkeypatch):
@@ -152,16 +152,16 @@ class Packing(ActionBase):
         return {}
 
 
-class Action(compat.UnpackedLocalModules, Packing):
-    def _shares_installation(self, task_vars):
-        return True
+class Action(compat.ScriptedModules, Packing):
+    def module_script(self, module, arguments, variables):
+        return "pass"
 
 
 @pytest.fixture
 def configure(monkeypatch):
-    path = f"{compat.COLLECTION}/plugins/modules/_state_folder.py"
+    path = f"{compat.COLLECTION}/plugins/modules/host_info.py"
     monkeypatch.setattr(compat, "module_loader", SimpleNamespace(find_plugin=lambda *_, **__: path))
-    method = Action(Mock(), Mock(), Mock(), Mock(), Mock())._configure_module
+    method = Action(Mock(delegate_to=None), Mock(), Mock(), Mock(), Mock())._configure_module
     assert method(**MODULE)[1] == path
     return method
 
@@ -175,6 +175,21 @@ def test_new_arguments_are_forwarded(configure):
 def test_a_module_is_packed_without(module, configure, monkeypatch):
     monkeypatch.setitem(sys.modules, module, SimpleNamespace())
     assert configure(**MODULE)[0] == "packed"
+
+
+@pytest.mark.parametrize("loader", ["ansible.no_such_loader", "json", "runpy"], ids=["gone", "emptied", "changed"])
+def test_a_module_is_packed_if_ansibles_loader_is(loader, configure, monkeypatch):
+    monkeypatch.setattr(compat, "LOADER", loader)
+    assert configure(**MODULE)[0] == "packed"
+
+
+def test_a_module_is_packed_for_those_who_keep_remote_files(configure, monkeypatch):
+    monkeypatch.setattr(compat.constants, "DEFAULT_KEEP_REMOTE_FILES", True)
+    assert configure(**MODULE)[0] == "packed"
+
+
+def test_a_module_is_packed_for_a_limit_on_open_files(configure):
+    assert configure(**MODULE | {"task_vars": {"ansible_python_module_rlimit_nofile": 1024}})[0] == "packed"
 
 
 def test_a_module_is_packed_if_ansible_expects_another_type(configure, monkeypatch):

@@ -10,7 +10,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from ansible_collections.warren.load.plugins.action import _lima_vms as lima_vms
+from ansible_collections.warren.load.plugins.plugin_utils.calls import lima_vms
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import lima_checks, lima_hosts
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_checks import VmCapabilities, WantedVm
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_sizes import GIB, Sizing
@@ -141,7 +141,8 @@ def test_only_vms_beyond_the_physical_memory_are_refused(monkeypatch, total, fre
     monkeypatch.setattr(lima_checks, "this_machine", lambda home: mac(total, free))
     maker = Mock(mine=list, up=lambda wanted, before: lima_hosts.VmChanges(failed=before(wanted, wanted)))
     options = {"vms": [vars(each) for each in sized.requested], "disk_each": "3GiB", "emulation": False}
-    change = lima_vms.ActionModule._up(Mock(_intended_use=lambda _: sized.use), maker, options, {})
+    monkeypatch.setattr(lima_vms, "_intended_use", lambda *_context: sized.use)
+    change = lima_vms._up(Mock(), maker, options, {})
     assert [refusal in text for text in change.failed] == ([True] if refusal else [])
     if not refusal:
         assert [warning in text for text in change.warnings] == ([True] if warning else [])

@@ -10,7 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.generator.side_by_side import namespaces
+from ansible_collections.warren.load.plugins.module_utils.node.rounds import namespaces
 from ansible_collections.warren.load.plugins.plugin_utils.qualify import part_namespaces, parts
 from ansible_collections.warren.load.plugins.plugin_utils.series import driver, launch
 from ansible_collections.warren.load.plugins.plugin_utils.series.children import Children

@@ -15,9 +15,10 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.warren.load.plugins.action import _fail, judge
+from ansible_collections.warren.load.plugins.action import _call, judge
 from ansible_collections.warren.load.plugins.module_utils.judge.cause_evidence import side_effects_of
 from ansible_collections.warren.load.plugins.module_utils.records.measurements.tree import Measurements
+from ansible_collections.warren.load.plugins.plugin_utils.calls import beginning
 from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
 from ansible_collections.warren.load.plugins.plugin_utils.results.results_error import (
     ResultsError,
@@ -106,10 +107,11 @@ def test_a_damaged_mark_of_a_killed_run_is_named_with_its_defect(tmp_path):
         read_begun(tmp_path)
 
 
-@pytest.mark.parametrize("plugin", [_fail, judge])
-def test_an_action_reports_its_bug_without_a_traceback(plugin, monkeypatch):
-    monkeypatch.setattr(plugin.ActionModule, "act", Mock(side_effect=AttributeError(plugin.__name__)))
-    task, loader = Mock(args={}, check_mode=False, async_val=0, no_log=False), DataLoader()
+@pytest.mark.parametrize(("plugin", "arguments"), [(_call, {"call": "_fail"}), (judge, {})])
+def test_an_action_reports_its_bug_without_a_traceback(plugin, arguments, monkeypatch):
+    for owner, name in ((judge.ActionModule, "act"), (beginning, "fail")):
+        monkeypatch.setattr(owner, name, Mock(side_effect=AttributeError(plugin.__name__)))
+    task, loader = Mock(args=arguments, check_mode=False, async_val=0, no_log=False), DataLoader()
     result = plugin.ActionModule(task, Mock(), Mock(), loader, Templar(loader, {}), Mock()).run(None, {})
     assert result["failed"]
     assert re.fullmatch(r"warren.load has a bug in .*: report it with the traceback in \S+\.", result["msg"])

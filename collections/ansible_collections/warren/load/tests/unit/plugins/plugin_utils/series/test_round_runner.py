@@ -65,7 +65,7 @@ def test_nodes_are_awaited_as_their_roles_await_them(round_spec):
     (task,) = (task for task in tasks if task.get("register") == "hollow_workers_start")
     start = {"ready_pattern": "up", "ready_timeout": 3, "retries": 2}
     side = round_spec({"_manager_start": start})["sides"][0]
-    assert side["workers"]["ready_pattern"] == task["warren.load._process"]["ready_pattern"]
+    assert side["workers"]["ready_pattern"] == task["warren.load._call"]["ready_pattern"]
     assert side["manager"].items() >= start.items()
 
 

@@ -66,7 +66,7 @@ def test_failures_are_sentences(error, text):
 def test_a_module_returns_errors_as_plain_strings(monkeypatch, tmp_path):
     params = dict.fromkeys(runner.RUN) | {"run_id": "r", "work_dir": str(tmp_path), "deadline": 60}
     module = Mock(params=params, check_mode=False)
-    monkeypatch.setattr(runner, "_module", lambda _arguments: module)
+    monkeypatch.setattr(runner, "_module", lambda *_arguments: module)
     monkeypatch.setattr(runner, "connect", AsyncMock(return_value=contextlib.nullcontext()))
     phase = AsyncMock(return_value={"errors": {CUT_OFF: 1}})
     runner.run_phase("latency", phase, dataclasses.make_dataclass("Options", []), renews_claim=False)
@@ -77,7 +77,7 @@ def test_a_module_returns_errors_as_plain_strings(monkeypatch, tmp_path):
 def module_in_check_mode(monkeypatch, tmp_path):
     params = dict.fromkeys(runner.RUN) | {"run_id": RUN_ID, "work_dir": str(tmp_path), "deadline": 60}
     module = Mock(params=params, check_mode=True, exit_json=Mock(side_effect=SystemExit))
-    monkeypatch.setattr(runner, "_module", lambda _arguments: module)
+    monkeypatch.setattr(runner, "_module", lambda *_arguments: module)
     monkeypatch.setattr(runner, "connect", AsyncMock(return_value=contextlib.nullcontext()))
     return module
 

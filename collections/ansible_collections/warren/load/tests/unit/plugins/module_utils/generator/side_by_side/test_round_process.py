@@ -12,7 +12,8 @@ import threading
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.generator.engine import status
-from ansible_collections.warren.load.plugins.module_utils.generator.side_by_side import namespaces, round_process
+from ansible_collections.warren.load.plugins.module_utils.generator.side_by_side import round_process
+from ansible_collections.warren.load.plugins.module_utils.node.rounds import namespaces
 from ansible_collections.warren.load.plugins.module_utils.node.state import lock, state_folder
 from ansible_collections.warren.load.plugins.module_utils.node.system import process_table
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import inspect
 import io
 import socket
 import typing as t
@@ -17,7 +18,6 @@ from ansible_collections.warren.load.plugins.module_utils.generator.engine impor
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import latency
 from ansible_collections.warren.load.plugins.module_utils.generator.timing.calibration import calibrate
-from ansible_collections.warren.load.plugins.module_utils.node.system.standalone import source
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.generator.phases.conftest import RUN_ID
 
 
@@ -93,7 +93,7 @@ def test_the_server_holds_one_answer_at_a_time():
 
 def test_the_server_speaks_as_grpc_understands_it():
     async def main(_stop):
-        with null_server.running(source(null_server).decode(), 40_000) as address:
+        with null_server.running(inspect.getsource(null_server), 40_000) as address:
             async with grpc.aio.insecure_channel(address) as channel:
                 return await channel.unary_unary("/any/Method")(b"x" * 70_000, timeout=10)
 

@@ -14,8 +14,9 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node.containers import containerd, containers, containers_call
-from ansible_collections.warren.load.plugins.module_utils.node.containers.containers_call import clean
+from ansible_collections.warren.load.plugins.module_utils.node.calls import containers_call
+from ansible_collections.warren.load.plugins.module_utils.node.calls.containers_call import clean
+from ansible_collections.warren.load.plugins.module_utils.node.containers import containerd, containers
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import resource_sampling, sampler
 from ansible_collections.warren.load.plugins.module_utils.node.system import process_table
 

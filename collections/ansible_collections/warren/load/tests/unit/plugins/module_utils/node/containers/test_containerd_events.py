@@ -17,8 +17,8 @@ from pathlib import Path
 import pytest
 import yaml
 
+from ansible_collections.warren.load.plugins.module_utils.node.calls.containers_call import clean
 from ansible_collections.warren.load.plugins.module_utils.node.containers import containerd, containerd_events
-from ansible_collections.warren.load.plugins.module_utils.node.containers.containers_call import clean
 from ansible_collections.warren.load.plugins.module_utils.node.inspection import diagnostics, footprint
 from ansible_collections.warren.load.plugins.module_utils.node.system import commands
 from ansible_collections.warren.load.plugins.module_utils.records.unreadable import UnreadableTally

@@ -505,10 +505,10 @@ def test_a_full_disk_keeps_cleanup_from_no_other_fault(place, counted, full_disk
 
 
 def test_what_cannot_be_armed_for_want_of_space_is_no_fault(place, counted, monkeypatch):
-    def refuse(path, main):
+    def refuse(module, folder):
         raise no_space()
 
-    monkeypatch.setattr(standalone, "write", refuse)
+    monkeypatch.setattr(standalone, "command", refuse)
     with pytest.raises(OSError, match="No space left"):
         arm(place, FaultRequest("counted", "manager-1"))
     assert faults.states(place) == []

@@ -14,6 +14,7 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.node.calls import process_call
 from ansible_collections.warren.load.plugins.module_utils.node.containers import containerd, containers, runtimes
 from ansible_collections.warren.load.plugins.module_utils.node.processes import (
     embedded,
@@ -22,7 +23,6 @@ from ansible_collections.warren.load.plugins.module_utils.node.processes import 
     supervision,
 )
 from ansible_collections.warren.load.plugins.module_utils.node.system import process_table
-from ansible_collections.warren.load.plugins.modules import _process
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import sleep_image
 from ansible_collections.warren.load.plugins.plugin_utils.run.nodes.container_trial import CONFIG
 
@@ -145,7 +145,7 @@ def test_a_node_starts_plainly_unless_its_host_is_in_the_way(monkeypatch, obstac
     monkeypatch.setattr(embedded_runtime, "obstacle", lambda *_arguments, **_options: obstacle)
     program = supervision.SupervisedProgram("w", ["warren", "worker", "start", embedded.EXTERNAL_FLAG], "/p", "/l")
     fingerprint = program.fingerprint()
-    _process._use_embedded_containerd(program, "1.x")
+    process_call._use_embedded_containerd(program, "1.x")
     assert (embedded.EXTERNAL_FLAG in program.argv) is bool(obstacle)
     assert program.labels == ({embedded.OBSTACLE_LABEL: obstacle} if obstacle else {embedded.LABEL: "yes"})
     assert program.fingerprint() == fingerprint  # or else the next cluster-up would restart it

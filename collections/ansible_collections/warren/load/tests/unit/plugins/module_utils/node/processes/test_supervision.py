@@ -23,7 +23,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.processes.supervi
     SupervisedProgram,
     SupervisionError,
 )
-from ansible_collections.warren.load.plugins.module_utils.node.state import state_folder
+from ansible_collections.warren.load.plugins.module_utils.node.state import state_folder, trusted_paths
 from ansible_collections.warren.load.plugins.module_utils.node.system import commands, ports, process_table
 from ansible_collections.warren.load.tests.support.worlds import free_port
 
@@ -297,7 +297,7 @@ def test_what_only_root_may_do_is_refused_before_anything_starts(
     with pytest.raises(SupervisionError) as caught:
         supervision.check_permissions(program(folder, **needs))
     assert str(caught.value) == (
-        f"node cannot start: it needs to {said}, which {state_folder.user_name(os.geteuid())} is not allowed to do; "
+        f"node cannot start: it needs to {said}, which {trusted_paths.user_name(os.geteuid())} is not allowed to do; "
         "run the playbook with sudo, or set ansible_become to true if this is a remote host."
     )
 

@@ -287,9 +287,7 @@ def test_what_keeps_a_manager_from_a_cpu_is_written(tmp_path, watch):
 
 
 def test_the_program_stands_alone(tmp_path):
-    """Everything that it imports is in its archive: it runs with an empty path, from anywhere."""
-    archive = tmp_path / "sampler.pyz"
-    standalone.write(str(archive), resource_sampling)
+    """It runs with an empty path, from anywhere."""
     settings = {
         "run_id": "r",
         "targets": [{"name": "m", "pid_file": "/nowhere"}],
@@ -299,7 +297,7 @@ def test_the_program_stands_alone(tmp_path):
     }
     (tmp_path / "settings.json").write_text(json.dumps(settings))
     done = subprocess.run(
-        [sys.executable, "-I", str(archive), str(tmp_path / "settings.json")],
+        [*standalone.command(resource_sampling, str(tmp_path)), str(tmp_path / "settings.json")],
         capture_output=True,
         text=True,
         check=False,

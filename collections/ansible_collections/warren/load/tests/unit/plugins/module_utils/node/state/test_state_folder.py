@@ -19,17 +19,17 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.node.calls import program_call as program_module
+from ansible_collections.warren.load.plugins.module_utils.node.calls import python_libraries_call as python_libraries
+from ansible_collections.warren.load.plugins.module_utils.node.calls import simulator_archive_call as simulator_archive
 from ansible_collections.warren.load.plugins.module_utils.node.faults import watchdog
 from ansible_collections.warren.load.plugins.module_utils.node.inspection import host, pythons
 from ansible_collections.warren.load.plugins.module_utils.node.processes import identity, supervision
 from ansible_collections.warren.load.plugins.module_utils.node.profiler import profiler
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampler
-from ansible_collections.warren.load.plugins.module_utils.node.state import lock, state_folder
+from ansible_collections.warren.load.plugins.module_utils.node.state import lock, state_folder, trusted_paths
 from ansible_collections.warren.load.plugins.module_utils.node.state.state_folder import StateFolderError
 from ansible_collections.warren.load.plugins.module_utils.node.system import namespaces, ports, process_table
-from ansible_collections.warren.load.plugins.modules import _program as program_module
-from ansible_collections.warren.load.plugins.modules import _python_libraries as python_libraries
-from ansible_collections.warren.load.plugins.modules import _simulator_archive as simulator_archive
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_sources
 
 NOBODY = pwd.getpwnam("nobody")
@@ -131,7 +131,7 @@ def test_the_owners_own_group_may_write(tmp_path: Path, monkeypatch: pytest.Monk
     """Systems that give each user a group of that name make folders writable to it."""
     (tmp_path / "state").mkdir()
     (tmp_path / "state").chmod(0o775)
-    user = state_folder.user_name(os.geteuid())
+    user = trusted_paths.user_name(os.geteuid())
     monkeypatch.setattr(grp, "getgrgid", lambda _gid: type("", (), {"gr_name": user, "gr_mem": []}))
     assert state_folder.check(str(tmp_path / "state"))
     monkeypatch.setattr(grp, "getgrgid", lambda _gid: type("", (), {"gr_name": "staff", "gr_mem": ["eve"]}))

@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.generator.checks import worker_memory
-from ansible_collections.warren.load.plugins.module_utils.generator.side_by_side import namespaces
 from ansible_collections.warren.load.plugins.module_utils.node.faults import host_faults
 from ansible_collections.warren.load.plugins.module_utils.node.inspection import host
+from ansible_collections.warren.load.plugins.module_utils.node.rounds import namespaces
 from ansible_collections.warren.load.plugins.module_utils.node.system import process_table
 from ansible_collections.warren.load.plugins.plugin_utils.compare.conditions import machines
 from ansible_collections.warren.load.plugins.plugin_utils.measure import tested_hosts
