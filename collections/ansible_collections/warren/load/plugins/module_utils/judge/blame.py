@@ -206,7 +206,6 @@ def holding(truths: Mapping[Fact, object]) -> Fact:
 
 def facts_of(failure: BedFailure, miss: Miss) -> Fact:
     """Return what a failure of the test bed says about a miss."""
-    roles = failure.roles if "roles" in failure else ("manager", "worker")  # releases up to 0.6 stored none
     return holding(
         {
             Fact.DISK_FULL: failure.kind == FULL_DISK,
@@ -216,9 +215,9 @@ def facts_of(failure: BedFailure, miss: Miss) -> Fact:
             Fact.SERVICES_FOREIGN: failure.kind == FOREIGN_SERVICES,
             Fact.FAULT_ACTIVE: failure.kind == NOT_UNDONE,
             Fact.ON_ITS_NODES: miss.is_on(failure.nodes),
-            Fact.OF_MANAGER: "manager" in roles,
-            Fact.OF_WORKER: "worker" in roles or "other" in roles,
-            Fact.OF_GENERATOR: "generator" in roles,
+            Fact.OF_MANAGER: "manager" in failure.roles,
+            Fact.OF_WORKER: "worker" in failure.roles or "other" in failure.roles,
+            Fact.OF_GENERATOR: "generator" in failure.roles,
             Fact.HAD_CONTAINERS: failure.had_containers,
             Fact.NO_WORKER_LEFT: failure.workers_left == 0,
         }

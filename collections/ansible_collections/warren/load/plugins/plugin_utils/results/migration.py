@@ -16,6 +16,7 @@ import typing as t
 
 from ...module_utils.api.errors import is_stored_timeout
 from ...module_utils.judge import row_defaults
+from ...module_utils.judge.blame import FULL_DISK
 from ...module_utils.judge.cause_key import crash_site
 from ...module_utils.node.sampler import error_kinds as kinds
 from ...module_utils.node.sampler.start_errors import StartErrors
@@ -78,6 +79,8 @@ def migrate(document: Row) -> Results:
     for history in _object(document.get("histories")).values():
         _migrate_history(_object(history))
     _migrate_measurements(document["measurements"])
+    if (failure := _object(_object(document["audit"]).get("test_bed"))).get("kind") == FULL_DISK:
+        failure.setdefault("roles", ["manager", "worker"])  # up to release 0.6, a full disk was that of any node
     return load(Results, document)
 
 

@@ -137,7 +137,7 @@ RUN_STAGES: dict[str, Callable[[Run, StageHost], Result | None]] = {
     "end_steps": end_steps,
     "decide_on_restore": faults.decide_on_restore,
     "conclude": conclude.conclude,
-    "report_logs": conclude.report_logs,
+    "report_logs": conclude.write_results,
     "remove_firewall": firewalls.remove,
     "remove_sandbox_hosts": sandbox_hosts.remove,
     "remove_manager_namespaces": manager_namespaces.remove,

@@ -71,6 +71,12 @@ def test_what_the_first_release_did_not_record_stays_unknown():
     assert [row["id"] for row in document["judgement"]["objectives"] if "basis" in row] == []
 
 
+def test_a_full_disk_of_0_6_is_that_of_any_node():
+    stored = read_json(results_of("6fd67e20"))
+    stored["audit"]["test_bed"] = {"kind": "disk", "failure": "the disk of a was full", "remedy": ""}
+    assert migrate(stored)["audit"]["test_bed"]["roles"] == ["manager", "worker"]
+
+
 def test_an_objective_of_0_2_gets_its_family_and_basis():
     rows = by_id(load(results_of("a7e6471"))["judgement"]["objectives"])
     latency, reads = rows["api-latency-p50"], rows["reads-during-create-p50"]

@@ -11,7 +11,7 @@ from ....module_utils.judge import per_step
 from ...explain.families.owed import required_objectives
 from ...explain.families.planned import Readable, ReadableShare, path_of
 from ...results.model import Owed
-from ..end.collected_measurements import CollectedMeasurements
+from ..collected_measurements import CollectedMeasurements
 from ..run import Run
 
 

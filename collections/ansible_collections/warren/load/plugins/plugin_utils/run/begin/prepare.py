@@ -25,8 +25,8 @@ from ...results.model import TestedProgram
 from ...results.plain_data import plain
 from ...results.results_error import ResultsError
 from ...results.run_folders import run_folder
+from ..collected_measurements import CollectedMeasurements
 from ..end import run_notes
-from ..end.collected_measurements import CollectedMeasurements
 from ..load import faults, generators
 from ..nodes import start_blame
 from ..run import Run, merge_objectives
@@ -232,9 +232,9 @@ def _notes(run: Run) -> list[str]:
         *settings.get("_notes", []),
         *tested_nodes.warnings(run.tested["reports"]),
         *foreign_services.warnings(run),
-        *run_notes.foreign_service_notes(run),
-        *run_notes.resume_notes(run),
-        *run_notes.slow_disk_notes(run),
+        *run_notes.foreign_service_notes(run.settings, run.state, run.marks),
+        *run_notes.resume_notes(run.scenario["steps"], run.state),
+        *run_notes.slow_disk_notes(run.settings, run.state),
         *placement.warnings(run),
         *guards.warnings(run),
         *owed.warnings(run),

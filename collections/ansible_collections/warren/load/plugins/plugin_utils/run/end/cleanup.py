@@ -8,11 +8,12 @@ from __future__ import annotations
 from ....module_utils.api.known_defects import LOST_UPDATES
 from ....module_utils.records.run_names import seed_of
 from ...phases.rollout import stop_timeout
+from ...settings.model import Settings
 from .. import earlier_containers, service_values
 from ..load import capture_requests, faults, own_commands
 from ..run import Run
 from ..stage_host import StageHost, require_success
-from ..state import Result
+from ..state import Result, RunState
 
 JOB = "the cleanup"  # the cleanup's key in state.jobs; it contains a space, so it cannot clash with a step's key
 RELEASE_DEADLINE = 30.0  # the time limit in seconds for releasing the run's claim on the cluster
@@ -25,28 +26,30 @@ def clean_up(run: Run, host: StageHost) -> Result:
     The playbook must then do that, and call this function again.
     """
     state, settings = run.state, run.settings
-    if run.check_mode or _lost_its_managers(run):
+    if run.check_mode or (run.owns_cluster and _lost_its_managers(settings, faults.killed(run))):
         return {}
     if not state.compares_commands and (hosts := own_commands.hosts_to_ask(run)):
         state.compares_commands = True
         return dict(capture_requests.ask("compare_commands", hosts, then="end_steps.yml"))
+    active_faults, long_list = faults.still_active(run), run.schedule.run["long_list"]
     arguments = {
         **settings["connection"],
         "run_id": run.id,
         "work_dir": run.work_dir,
         "losses_judged": True,
         "tell_containers": run.real_workers,
-        "_stop_timeout": _stop_timeout(run),
-        "_read_back": run.schedule.creates_read_back if state.plan and not faults.still_active(run) else None,
+        "_stop_timeout": None if active_faults else _stop_timeout(settings),
+        "_read_back": run.schedule.creates_read_back if state.plan and not active_faults else None,
         "_own_cluster": settings["ours"],
-        "_long_list": run.schedule.run["long_list"],
-        "_full_races": _rules_out_lost_updates(run),
+        "_long_list": long_list,
+        "_full_races": not run.fault and _rules_out_lost_updates(settings, long_list=long_list),
         "_seed": seed_of(run.id, settings["seed"]),
     }
+    time_limit = _deadline(settings, [fault["target"] for fault in active_faults])
     try:
         if state.plan and not settings["keep"]:
             with run.phase("cleanup"):
-                options: Result = {"hollow_workers": run.hollow_pid_file, "deadline": _deadline(run)}
+                options: Result = {"hollow_workers": run.hollow_pid_file, "deadline": time_limit}
                 job, limits = state.jobs.pop(JOB, None), capture_requests.profiling_thresholds(run)
                 options |= {"_masked": service_values.of_kinds(run.settings["kinds"])}
                 options |= {"discard": run.discards_cluster, "limits": limits or None, **(job or {})}
@@ -63,7 +66,7 @@ def clean_up(run: Run, host: StageHost) -> Result:
         if cluster_stays and "leader" in state.preflight and "measurements" not in state.cleanup:
             # A run that keeps its services skips the cleanup, so the unlock call also does the final checks.
             does_final_checks = state.plan and settings["keep"]
-            deadline = _deadline(run) if does_final_checks else RELEASE_DEADLINE
+            deadline = time_limit if does_final_checks else RELEASE_DEADLINE
             arguments |= {} if does_final_checks else {"_read_back": None}
             state.release = host.call("cleanup", {**arguments, "claim_only": True, "deadline": deadline})
             earlier_containers.fetch(run, host, state.release)
@@ -73,33 +76,32 @@ def clean_up(run: Run, host: StageHost) -> Result:
     return state.cleanup
 
 
-def _lost_its_managers(run: Run) -> bool:
-    """Return whether faults have left no manager in a sandbox that is removed with all that the run created."""
-    is_temporary = run.settings["_embedded"] and run.owns_cluster
-    return is_temporary and set(faults.killed(run)).issuperset(run.settings["manager_hosts"])
+def _lost_its_managers(settings: Settings, killed: list[str]) -> bool:
+    """Return whether faults have left no manager in a sandbox."""
+    return settings["_embedded"] and set(killed).issuperset(settings["manager_hosts"])
 
 
-def _rules_out_lost_updates(run: Run) -> bool:
+def _rules_out_lost_updates(settings: Settings, *, long_list: bool) -> bool:
     """Return whether the run is asked about the defect. On a build without it, the answer takes a scheduler cycle."""
-    is_asked = run.schedule.run["long_list"] or LOST_UPDATES.id in run.settings["fixed"]
-    return is_asked and not run.fault and run.settings["_reproduces"] in ("", LOST_UPDATES.id)
+    is_asked = long_list or LOST_UPDATES.id in settings["fixed"]
+    return is_asked and settings["_reproduces"] in ("", LOST_UPDATES.id)
 
 
-def _deadline(run: Run) -> float:
+def _deadline(settings: Settings, under_fault: list[str]) -> float:
     """Return the cleanup's time limit. It is short if the only manager is still under a fault."""
-    managers = [manager["name"] for manager in run.settings["managers"]]
-    is_manager_out = any([fault["target"]] == managers for fault in faults.still_active(run))
-    deadline = run.settings["cleanup_deadline"]
+    managers = [manager["name"] for manager in settings["managers"]]
+    is_manager_out = any([target] == managers for target in under_fault)
+    deadline = settings["cleanup_deadline"]
     return min(RELEASE_DEADLINE, deadline) if is_manager_out else deadline
 
 
-def _stop_timeout(run: Run) -> float | None:
+def _stop_timeout(settings: Settings) -> float | None:
     """Return the seconds that a worker gets to stop a container, or None if that cannot be judged."""
-    processes = (process for sampler in run.settings["samplers"] for process in sampler["processes"])
-    is_observable = run.settings["container_hosts"] or any("stats_file" in process for process in processes)
-    return stop_timeout(run.settings["clock_factor"]) if is_observable and not faults.still_active(run) else None
+    processes = (process for sampler in settings["samplers"] for process in sampler["processes"])
+    is_observable = settings["container_hosts"] or any("stats_file" in process for process in processes)
+    return stop_timeout(settings["clock_factor"]) if is_observable else None
 
 
-def retired_containers(run: Run) -> Result:
+def retired_containers(state: RunState) -> Result:
     """Return the containers that had to stop before the cleanup, by id."""
-    return dict(run.state.cleanup.get("_retired") or run.state.release.get("_retired") or {})
+    return dict(state.cleanup.get("_retired") or state.release.get("_retired") or {})

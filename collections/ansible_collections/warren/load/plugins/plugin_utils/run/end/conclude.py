@@ -5,29 +5,34 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import datetime
 import typing as t
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import AbstractContextManager
 
 from ....module_utils.judge.judging import Objectives
 from ....module_utils.judge.rows import FAILED_START, ObjectiveError, load_rows
+from ....module_utils.records.measurements.capacity import CapacityResult
 from ....module_utils.records.run_names import seed_of
-from ....module_utils.records.shapes import load
 from ....module_utils.text.units import truncate_list
+from ...ansible_glue.command_line import FROM_PARENT
 from ...display.bugs import BUGS, bug_message
-from ...measure import tested_nodes
+from ...measure.clocks import Clocks
 from ...phases import PHASES
-from ...results.model import Environment
+from ...phases.capacity import Capacity
+from ...settings.model import Settings
 from .. import abort, interruption
 from ..begin.prepare import identity_of
+from ..collected_measurements import CollectedMeasurements
 from ..load import lost_hosts
 from ..nodes import leftovers, start_blame
 from ..run import Run
 from ..stage_host import StageError, StageHost, require_success
-from ..state import Result, Written
+from ..state import Result, RunState, Written
+from ..task_variables import Variables
 from . import log_keeping, new_clusters, salvage, unclean_stops
-from .collected_measurements import CollectedMeasurements
 from .verdict import Case, Ruling, Setup, judge
 
 MAX_HOST_ERRORS = 3  # the maximum number of hosts whose errors from stopping the nodes are quoted
@@ -44,7 +49,7 @@ def conclude(run: Run, host: StageHost) -> Result | None:
     """Judge the run and write its results. If preflight refused the run, only junit.xml is written.
 
     The summary is printed by finish(), because an error may yet change the verdict.
-    A red run returns the hosts whose logs it keeps. The caller must fetch those, and then call report_logs().
+    A red run returns the hosts whose logs it keeps. The caller must fetch those, and then call write_results().
     """
     state = run.state
     if run.check_mode:
@@ -53,107 +58,85 @@ def conclude(run: Run, host: StageHost) -> Result | None:
     if not (state.plan or failed_to_start or (run.errors and "preflight" not in run.broken)):
         return None
     if run.settings["profile"]:
-        state.profiles = host.call("_profile_report", _profile_arguments(run))
+        arguments = _profile_arguments(CollectedMeasurements(run), run.settings, state, run.clocks)
+        state.profiles = host.call("_profile_report", {"folder": run.profiles_dir, **arguments})
     try:
         lost_hosts.find(run, host)
     except BUGS as error:
         run.fail("judge", bug_message(error))
     state.written = None
-    _report(run, host)
-    log_hosts = log_keeping.choose(run)
+    write_results(run, host)
+    log_hosts = log_keeping.choose(run.settings, state, run.inventory_samplers)
     return {"hosts": log_hosts} if log_hosts else None
 
 
-def report_logs(run: Run, host: StageHost) -> None:
-    """Write the results again, now that their folder has the nodes' logs."""
-    _report(run, host)
-
-
-def _judge(run: Run, measured: salvage.Measured, environment: Environment) -> Ruling:
+def _judge(
+    case: Case, bug: str, select: Callable[[], Objectives], state: RunState, timed: AbstractContextManager[None]
+) -> Ruling:
     """Judge the run. If that fails, the ruling says why, so that the measurements are still written."""
-    plan, start = run.state.plan, measured.outcome["measurements"].start
-    setup = Setup(environment, run.marks, run.settings["judged_fixed"])
-    case = Case(measured.outcome, setup=setup, further_misses=run.state.further_misses)
-    if not (plan or start):
-        return judge(case)
     try:
-        with run.phase("judge"):
-            if measured.bug:
-                raise StageError(measured.bug)
+        with timed:
+            if bug:
+                raise StageError(bug)
             try:
-                objectives = run.select_objectives() if plan else _start_objectives(run, start)
-                ruling = judge(dataclasses.replace(case, objectives=objectives, owed=(plan or {}).get("owed", [])))
+                ruling = judge(dataclasses.replace(case, objectives=select(), owed=(state.plan or {}).get("owed", [])))
             except ObjectiveError as error:  # the user's file has changed since the run began
                 raise StageError(str(error)) from error
             except BUGS as error:
                 raise StageError(bug_message(error)) from error
     except StageError as error:
         return judge(dataclasses.replace(case, why_unjudged=str(error)))
-    run.state.judgement = ruling.judgement
+    state.judgement = ruling.judgement
     return ruling
 
 
-def _start_objectives(run: Run, start: Iterable[str]) -> Objectives:
+def _start_objectives(
+    objectives: list[Result], settings: Settings, marks: list[str], start: Iterable[str]
+) -> Objectives:
     """Return the objectives of a run whose cluster did not come up. ``start`` names what was measured of that."""
     measured = {f"start.{name}" for name in start}
-    rows = [row for row in run.objectives if FAILED_START in row.get("scenarios", ()) and row["path"] in measured]
-    return Objectives(load_rows(rows), run.settings["scale"], FAILED_START, run.settings["fail_at"], run.marks)
+    rows = [row for row in objectives if FAILED_START in row.get("scenarios", ()) and row["path"] in measured]
+    return Objectives(load_rows(rows), settings["scale"], FAILED_START, settings["fail_at"], marks)
 
 
-def _environment(run: Run, collected: CollectedMeasurements) -> Environment:
-    settings, preflight = run.settings, collected.preflight
-    voters = preflight.get("voters", ())
-    environment = {
-        "program": collected.program,
-        "hosts": run.tested["hosts"],
-        "managers": preflight.get("managers", []),
-        "security": preflight.get("security", ""),
-        "workers_ready": len(preflight.get("workers_ready", [])),
-        "hollow_workers": max(run.workers.hollow, settings["hollow_workers"] + len(settings["hollow_hosts"])),
-        "generator": run.host,
-        **({"generators": run.generators} if len(run.generators) > 1 else {}),
-        **({"containerd": run.containerd} if run.containerd else {}),
-        **({"hybrid_nodes": hybrids} if (hybrids := tested_nodes.hybrid_count(run.tested["reports"])) else {}),
-        **({"managers_wanted": wanted} if 0 < len(voters) < (wanted := settings["_managers_wanted"]) else {}),
-        "costs": run.costs,
-        "clock_factor": settings["clock_factor"],
-        **({"reproduces": settings["_reproduces"]} if settings["_reproduces"] else {}),
-    }
-    return load(Environment, environment)
-
-
-def _profile_arguments(run: Run) -> dict[str, object]:
-    state = run.state
-    collected, outcome, _bug = salvage.measure(run)
+def _profile_arguments(
+    collected: CollectedMeasurements, settings: Settings, state: RunState, clocks: Clocks
+) -> dict[str, object]:
+    collected, outcome, _bug = salvage.measure(collected)
     measured = [(phase, phase.result_of(collected.by_phase.get(name))) for name, phase in PHASES.items()]
     # If the run keeps its services, report 0 as removed, which disables the leak check on the profiles.
     created_counts = (phase.services_created(measurements) for phase, measurements in measured)
-    removed_services = 0 if run.settings["keep"] else sum(created_counts)
+    removed_services = 0 if settings["keep"] else sum(created_counts)
     churned = outcome["measurements"].leaks.churned
     failed_starts = [
         result for watched in state.watched.values() for result in watched["profilers"] if "pid" not in result
     ]
     return {
         "results": failed_starts
-        + [run.clocks.convert(result) for host in state.collected.values() for result in host["profilers"]],
-        "folder": run.profiles_dir,
+        + [clocks.convert(result) for host in state.collected.values() for result in host["profilers"]],
         "services": removed_services if churned is None else churned,
         **{
             name: value
             for phase, measurements in measured
             for name, value in phase.profile_arguments(measurements).items()
         },
-        "note": run.settings["profile_note"],
+        "note": settings["profile_note"],
     }
 
 
-def _report(run: Run, host: StageHost) -> None:
+def write_results(run: Run, host: StageHost) -> None:
     """Judge the run, write its results with the `report` module, and store the summary. Raises StageError."""
-    measured = salvage.measure(run)
-    collected = measured.collected
-    environment = _environment(run, collected)
-    outcome, judgement = _judge(run, measured, environment)
+    collected, outcome, bug = salvage.measure(CollectedMeasurements(run))
     state, settings, preflight = run.state, run.settings, collected.preflight
+    environment, start = collected.environment, outcome["measurements"].start
+    case = Case(
+        outcome, setup=Setup(environment, run.marks, settings["judged_fixed"]), further_misses=state.further_misses
+    )
+
+    def select() -> Objectives:
+        return run.select_objectives() if state.plan else _start_objectives(run.objectives, settings, run.marks, start)
+
+    outcome, judgement = _judge(case, bug, select, state, run.phase("judge")) if state.plan or start else judge(case)
     checked, earlier_write = state.checked, state.written
     seed = outcome["measurements"].latency.seed
     file_notes = earlier_write["file_notes"] if earlier_write else []
@@ -189,7 +172,7 @@ def _report(run: Run, host: StageHost) -> None:
         "marks": run.marks,
         "plan": state.plan or {},
         "records": collected.step_results,
-        "findings": [*collected.findings(outcome["problems"]), *file_notes, *log_keeping.notes(run)],
+        "findings": [*collected.findings(outcome["problems"]), *file_notes, *log_keeping.notes(state)],
         "_verdict": judgement,
         "_print": False,
         "_lives": collected.samples if any(row.get("failing") for row in judgement["objectives"]) else None,
@@ -198,66 +181,84 @@ def _report(run: Run, host: StageHost) -> None:
         report = host.call("report", arguments)
         summary, file_notes = report.pop("_lines", []), [*file_notes, *report.pop("_file_notes", [])]
         state.report = report
-        state.written = Written(failures=_failures(run), file_notes=file_notes, summary=summary, printed=False)
+        state.written = Written(failures=_failures(run.failures), file_notes=file_notes, summary=summary, printed=False)
         if "results_path" in state.report:
             state.identity = identity_of(run)
         require_success(state.report)
 
 
-def _failures(run: Run) -> dict[str, str]:
+def _failures(failures: dict[str, str]) -> dict[str, str]:
     """Return the run's errors, without those of writing the results, which the `report` module records itself."""
-    return {phase: message for phase, message in run.failures.items() if phase != "report"}
+    return {phase: message for phase, message in failures.items() if phase != "report"}
 
 
 def finish(run: Run, host: StageHost) -> None:
     """Unlock the cluster, add late errors to the results, print the summary, and name what still runs."""
+    state, settings, variables = run.state, run.settings, run.variables
     if run.check_mode:
         return
-    del run.state.to_clean_up, run.state.left_running
+    del state.to_clean_up, state.left_running
     if not (not_stopped := leftovers.after_run(run)):
         interruption.note_nodes_stopped()
+    with _closing_output(state, host, not_stopped):
+        for error in _take_down_errors(variables):
+            run.fail("take-down", error)
+        if "note" in variables.get("load_lock", {}):
+            try:
+                with run.phase("lock"):
+                    lock = {"path": settings["lock_file"], "run_id": run.id, "state": "absent"}
+                    require_success(host.call("_run_lock", lock))
+            except StageError as problem:
+                run.fail(problem.phase, str(problem))
+        if not (written := state.written) or "results_path" not in state.report:
+            return
+        # A cluster that did not come up has its own verdict.
+        if stops := dict(unclean_stops.find(run.id, settings, variables) if state.plan else ()):
+            for node, stop in stops.items():
+                state.endings[node] = stop.ending
+            log_keeping.keep_after_stop(settings, state, variables, stops)
+        is_one_size = "warren_load_capacity_max" in variables.get(FROM_PARENT, ())
+        key = next((step["key"] for step in run.schedule.steps if step["phase"] == Capacity.name), None)
+        may_search = key and run.owns_cluster and not (is_one_size or run.errors)
+        if search := _open_search(CollectedMeasurements(run)) if may_search else None:
+            if error := new_clusters.continue_search(settings, state, host, search):
+                run.fail(new_clusters.PHASE, error)
+            state.records[str(key)] |= {"measurements": search}
+        if stops or search or written["failures"] != _failures(run.failures):
+            write_results(run, host)
+
+
+@contextlib.contextmanager
+def _closing_output(state: RunState, host: StageHost, not_stopped: str) -> Iterator[None]:
+    """Print the summary and what still runs, even if the block fails."""
     try:
-        _finish(run, host)
+        yield
     finally:
+        if (written := state.written) and written["summary"]:
+            host.show(written["summary"])
+            state.written = {**written, "printed": True}
         for line in not_stopped.splitlines():
             host.say(line)
 
 
-def _finish(run: Run, host: StageHost) -> None:
-    for error in _take_down_errors(run):
-        run.fail("take-down", error)
-    if "note" in run.variables.get("load_lock", {}):
-        try:
-            with run.phase("lock"):
-                require_success(
-                    host.call("_run_lock", {"path": run.settings["lock_file"], "run_id": run.id, "state": "absent"})
-                )
-        except StageError as problem:
-            run.fail(problem.phase, str(problem))
-    written = run.state.written
-    try:
-        if written and "results_path" in run.state.report:
-            has_unclean_stops = unclean_stops.record(run)
-            has_new_sizes = new_clusters.continue_search(run, host)
-            if has_unclean_stops or has_new_sizes or written["failures"] != _failures(run):
-                _report(run, host)
-    finally:
-        if (written := run.state.written) and written["summary"]:
-            host.show(written["summary"])
-            run.state.written = {**written, "printed": True}
+def _open_search(collected: CollectedMeasurements) -> CapacityResult | None:
+    """Return the capacity search, if it needs more sizes. The samplers may have found a miss that it could not see."""
+    measured = salvage.measure(collected)
+    search = measured.outcome["measurements"].capacity
+    return search if not measured.bug and new_clusters.is_open(search) else None
 
 
-def _take_down_errors(run: Run) -> list[str]:
+def _take_down_errors(variables: Variables) -> list[str]:
     """Return why nodes could not be stopped, for the first few hosts."""
-    errors = {host: run.variables.of_host(host, "take_down_trouble") for host in run.variables.hosts_in_use()}
+    errors = {host: variables.of_host(host, "take_down_trouble") for host in variables.hosts_in_use()}
     hosts = [host for host, error in errors.items() if error]
     overflow = [f"It also failed on {truncate_list(hosts[MAX_HOST_ERRORS:], 3)}."] if hosts[MAX_HOST_ERRORS:] else []
-    return [*(_with_item_error(run, host, str(errors[host])) for host in hosts[:MAX_HOST_ERRORS]), *overflow]
+    return [*(_with_item_error(variables, host, str(errors[host])) for host in hosts[:MAX_HOST_ERRORS]), *overflow]
 
 
-def _with_item_error(run: Run, host: str, error: str) -> str:
+def _with_item_error(variables: Variables, host: str, error: str) -> str:
     """If ``error`` is the message of a loop, which says only that items failed, return that of the first such item."""
-    result = run.variables.of_host(host, "ansible_failed_result") or {}
+    result = variables.of_host(host, "ansible_failed_result") or {}
     items = result.get("results", []) if result.get("msg") == error else []
     return next((str(item["msg"]) for item in items if item.get("failed") and item.get("msg")), error)
 

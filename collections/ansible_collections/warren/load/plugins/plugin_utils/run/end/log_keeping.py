@@ -18,34 +18,37 @@ from ...results.loader import load
 from ...results.redaction import collect_secrets
 from ...results.results_error import ResultsError
 from ...results.run_folders import prepare, write
-from ...settings.model import MonitoredProcess
+from ...settings.model import MonitoredProcess, SamplerConfig, Settings
 from ..run import Run
 from ..stage_host import StageHost
+from ..state import RunState
+from ..task_variables import Variables
 
 MAX_WORKERS = 5  # with more worker processes, only the suspects keep their logs
 AGE_MARGIN = 5.0  # seconds that a module may take to start
 UNREACHABLE = "the host cannot be reached"
 
 
-def choose(run: Run) -> list[str]:
+def choose(settings: Settings, state: RunState, samplers: list[SamplerConfig]) -> list[str]:
     """Choose the logs to keep, if the written results are red. Return the hosts to call keep() for."""
-    state = run.state
     state.logs_to_keep = {}
     if state.report.get("green") or "results_path" not in state.report:
         return []
     nodes = {
         process["name"]: (sampler["host"], process)
-        for sampler in run.inventory_samplers
+        for sampler in samplers
         for process in sampler["processes"]
-        if process.get("log_file") and (run.settings["ours"] or "stats_file" in process)
+        if process.get("log_file") and (settings["ours"] or "stats_file" in process)
     }
     managers = [name for name, (_host, process) in nodes.items() if process["kind"] == "manager"]
     workers = [name for name in nodes if name not in managers]
     if len(workers) > MAX_WORKERS:
-        workers = [name for name in dict.fromkeys(_suspects(run)) if name in workers][:MAX_WORKERS]
+        workers = [name for name in dict.fromkeys(_suspects(settings, state, samplers)) if name in workers][
+            :MAX_WORKERS
+        ]
     by_host: dict[str, list[MonitoredProcess]] = {}
     for host, process in map(nodes.__getitem__, (*managers, *workers)):
-        if _was_unreachable(run, host):  # do not wait for another timeout
+        if _was_unreachable(state, host):  # do not wait for another timeout
             state.unkept_logs[host] = UNREACHABLE
         else:
             by_host.setdefault(host, []).append(process)
@@ -53,24 +56,22 @@ def choose(run: Run) -> list[str]:
     return list(by_host)
 
 
-def _suspects(run: Run) -> list[str]:
+def _suspects(settings: Settings, state: RunState, samplers: list[SamplerConfig]) -> list[str]:
     """Return the nodes that a problem names, the fleets, which stand for many workers, and the worst workers."""
     named: list[str] = []
     worst: list[str] = []
     with contextlib.suppress(ResultsError):
-        document = load(Path(run.state.report["results_path"], "results.json"), masked=False)
+        document = load(Path(state.report["results_path"], "results.json"), masked=False)
         named += node_logs.named_nodes(document)
         worst += node_logs.worst_workers(document)
-    missing = [name for name, worker in run.state.missing_workers.items() if not worker["unreachable"]]
-    processes = (process for sampler in run.inventory_samplers for process in sampler["processes"])
-    fleets = [
-        row["name"] for row in processes if "stats_file" in row and row["name"] not in run.settings["hollow_hosts"]
-    ]
+    missing = [name for name, worker in state.missing_workers.items() if not worker["unreachable"]]
+    processes = (process for sampler in samplers for process in sampler["processes"])
+    fleets = [row["name"] for row in processes if "stats_file" in row and row["name"] not in settings["hollow_hosts"]]
     return [*named, *missing, *fleets, *worst]
 
 
-def _was_unreachable(run: Run, host: str) -> bool:
-    collected, missing = run.state.collected.get(host), run.state.missing_workers.get(host)
+def _was_unreachable(state: RunState, host: str) -> bool:
+    collected, missing = state.collected.get(host), state.missing_workers.get(host)
     if collected and any(result.get("unreachable") for result in collected["samplers"]):
         return True
     return bool(missing and missing["unreachable"])
@@ -108,22 +109,22 @@ def _unpack(path: Path, folder: Path) -> None:
     path.unlink()
 
 
-def keep_after_stop(run: Run, stops: Mapping[str, WatchedStop]) -> None:
+def keep_after_stop(
+    settings: Settings, state: RunState, variables: Variables, stops: Mapping[str, WatchedStop]
+) -> None:
     """Keep what the first few nodes logged as they ended. A red run has already kept what came before."""
-    if not stops:
-        return
-    raw, templar, _loader = run.variables.context
+    raw, templar, _loader = variables.context
     secrets = collect_secrets(raw, templar.template, all_hosts=True)
-    for node, stop in list(stops.items())[: len(run.settings["manager_hosts"]) + MAX_WORKERS]:
+    for node, stop in list(stops.items())[: len(settings["manager_hosts"]) + MAX_WORKERS]:
         try:
-            node_logs.add_stop(Path(run.state.report["results_path"]), node, stop, secrets)
+            node_logs.add_stop(Path(state.report["results_path"]), node, stop, secrets)
         except (OSError, ResultsError) as error:
-            run.state.unkept_logs[node] = str(error).rstrip(".")
+            state.unkept_logs[node] = str(error).rstrip(".")
 
 
-def notes(run: Run) -> list[str]:
+def notes(state: RunState) -> list[str]:
     """Return a sentence for each reason why logs are missing from the results."""
     hosts_by_reason: dict[str, list[str]] = {}
-    for host, reason in run.state.unkept_logs.items():
+    for host, reason in state.unkept_logs.items():
         hosts_by_reason.setdefault(reason, []).append(host)
     return [f"The logs on {folded(hosts)} were not kept: {reason}." for reason, hosts in hosts_by_reason.items()]

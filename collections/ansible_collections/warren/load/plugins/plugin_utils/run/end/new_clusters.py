@@ -17,16 +17,15 @@ from ....module_utils.generator.checks.reply_checks import merge_summaries
 from ....module_utils.judge import causes
 from ....module_utils.judge.cause_evidence import objective_id
 from ....module_utils.records.measurements.capacity import CapacityResult
-from ...ansible_glue.command_line import FROM_PARENT
 from ...display.wording import display_path
 from ...phases.capacity import Capacity, outcome_text
 from ...results import loader
 from ...results.model import Results
 from ...results.results_error import ResultsError
 from ...results.run_folders import run_folder, runs_in
-from ..run import Run
+from ...settings.model import Settings
 from ..stage_host import StageError, StageHost, require_success
-from . import salvage
+from ..state import RunState
 from .verdict import judge_again
 
 FOLDER = "new-clusters"  # in the run's folder, with a results folder for each size
@@ -34,35 +33,32 @@ PHASE = "new-cluster"
 RUN_FAILED = "the run on a new cluster failed"
 
 
-def continue_search(run: Run, host: StageHost) -> bool:
-    """Try the sizes that the run's capacity search still needs. Return whether that changed the step's record."""
-    key = next((step["key"] for step in run.schedule.steps if step["phase"] == Capacity.name), None)
-    is_one_size = "warren_load_capacity_max" in run.variables.get(FROM_PARENT, ())
-    if key is None or is_one_size or run.errors or not run.owns_cluster:
-        return False
-    # The samplers may have found a miss that the step could not see.
-    measured = salvage.measure(run)
-    search = measured.outcome["measurements"].capacity
-    if measured.bug or search.ended or not search.sizes or following_size(search) is None:
-        return False
+def is_open(search: CapacityResult) -> bool:
+    return not search.ended and bool(search.sizes) and following_size(search) is not None
+
+
+def continue_search(settings: Settings, state: RunState, host: StageHost, search: CapacityResult) -> str:
+    """Add the sizes that a search still needs. Return the error that ended it, or ""."""
     began = time.monotonic() - (search.duration or 0.0)
     try:
         while not search.ended and (size := following_size(search)):
-            _try_size(run, host, search, size, run.settings["capacity_budget"] - (time.monotonic() - began))
+            _try_size(settings, state, host, search, size, settings["capacity_budget"] - (time.monotonic() - began))
     except (StageError, ResultsError) as error:
-        run.fail(PHASE, str(error))
         search.ended = RUN_FAILED
-    search.duration = time.monotonic() - began
-    run.state.records[key] |= {"measurements": search}
-    return True
+        return str(error)
+    finally:
+        search.duration = time.monotonic() - began
+    return ""
 
 
-def _try_size(run: Run, host: StageHost, search: CapacityResult, size: int, seconds_left: float) -> None:
+def _try_size(
+    settings: Settings, state: RunState, host: StageHost, search: CapacityResult, size: int, seconds_left: float
+) -> None:
     """Add the row of ``size`` to the search, or else why the search ends. Raises StageError and ResultsError."""
-    if seconds_left < 2 * run.settings["latency_seconds"]:
-        search.ended = out_of_budget(run.settings["capacity_budget"])
+    if seconds_left < 2 * settings["latency_seconds"]:
+        search.ended = out_of_budget(settings["capacity_budget"])
         return
-    home = run_folder(run.settings["results_dir"], run.id) / FOLDER / str(size)
+    home = run_folder(settings["results_dir"], state.id) / FOLDER / str(size)
     log, name = home / "playbook.log", f"{format_load_size(size, search.dimension)} on a new cluster"
     host.say(f"{Capacity.name:<10} {name}: starting")
     changes = {"capacity_start": size, "capacity_max": size, "capacity_budget": seconds_left, "results_dir": str(home)}
@@ -81,10 +77,10 @@ def _try_size(run: Run, host: StageHost, search: CapacityResult, size: int, seco
         host.say(f"{Capacity.name:<10} {name}: {outcome_text(row)}")
     else:
         search.ended = f"{name} could not be measured: {tried.ended or 'the workers cannot hold it'}"
-    _take_over_trouble(run, results, search, f"with {name}", display_path(home / run_ids[-1]))
+    _take_over_trouble(state, results, search, f"with {name}", display_path(home / run_ids[-1]))
 
 
-def _take_over_trouble(run: Run, results: Results, search: CapacityResult, size_text: str, folder: str) -> None:
+def _take_over_trouble(state: RunState, results: Results, search: CapacityResult, size_text: str, folder: str) -> None:
     """End the search if the run of one size is red, apart from the objectives on capacity, which are the search's.
 
     Its misses become those of the search. Raises StageError if it is red without a miss.
@@ -101,5 +97,5 @@ def _take_over_trouble(run: Run, results: Results, search: CapacityResult, size_
     for row in misses:
         row["objective"], row["id"] = objective_id(row), f"{row['id']}-{PHASE}"
         row["note"] = f"this happened {size_text}, whose report is in {folder}"
-    run.state.further_misses = misses
+    state.further_misses = misses
     search.ended = RUN_FAILED

@@ -11,24 +11,26 @@ from ....module_utils.api.known_defects import HEARTBEATS, PLACEMENT
 from ....module_utils.text.units import pluralize, quantity, truncate_list
 from ...ansible_glue.shell import split_error
 from ...measure.processes.raft_times import sync_limit_ms
+from ...phases.step import Step
 from ...settings.follow_up import advise
-from ..run import Run
+from ...settings.model import Settings
+from ..state import RunState
 
 
-def resume_notes(run: Run) -> list[str]:
+def resume_notes(steps: list[Step], state: RunState) -> list[str]:
     """Return a note saying that the run was killed and resumed, and after which step. Return [] if it was not."""
-    finished = [step["key"] for step in run.scenario["steps"] if step["key"] in run.state.resumed]
+    finished = [step["key"] for step in steps if step["key"] in state.resumed]
     if not finished:
         return []
-    return [f"The run was killed after `{finished[-1]}` had finished, and resumed at {run.state.started[:19]} UTC."]
+    return [f"The run was killed after `{finished[-1]}` had finished, and resumed at {state.started[:19]} UTC."]
 
 
-def foreign_service_notes(run: Run) -> list[str]:
+def foreign_service_notes(settings: Settings, state: RunState, marks: list[str]) -> list[str]:
     """Return a warning if Warren could place containers of the cluster's own services on hollow workers."""
-    names = run.state.preflight.get("services_foreign")
-    if not (names and "hollow" in run.marks):
+    names = state.preflight.get("services_foreign")
+    if not (names and "hollow" in marks):
         return []
-    if "--load-only" not in run.settings["_flags"]["hollow"]:
+    if "--load-only" not in settings["_flags"]["hollow"]:
         return [f"Hollow workers report the containers of {truncate_list(names, 3)} as running, but run none."]
     return [
         f"Warren may place new replicas of {truncate_list(names, 3)} on hollow workers, which run nothing. The run "
@@ -36,19 +38,19 @@ def foreign_service_notes(run: Run) -> list[str]:
     ]
 
 
-def slow_disk_notes(run: Run) -> list[str]:
+def slow_disk_notes(settings: Settings, state: RunState) -> list[str]:
     """Return a warning if a manager's disk is too slow for the heartbeats of the planned load."""
-    samplers = (sampler for watched in run.state.watched.values() for sampler in watched["samplers"])
+    samplers = (sampler for watched in state.watched.values() for sampler in watched["samplers"])
     sync_ms, name = max(
         ((ms, name) for sampler in samplers for name, ms in sampler.get("sync_times", {}).items()), default=(0, "")
     )
-    containers = run.settings["containers"]
+    containers = settings["containers"]
     # A global service has a container on each worker.
-    per_node, fixed = run.settings.get("per_node", 0), run.settings.get("fixed", ())
-    nodes = run.settings["nodes"] if per_node or PLACEMENT.id in fixed else 1
+    per_node, fixed = settings.get("per_node", 0), settings.get("fixed", ())
+    nodes = settings["nodes"] if per_node or PLACEMENT.id in fixed else 1
     max_per_node = math.ceil(containers / nodes) if PLACEMENT.id in fixed else containers - per_node * (nodes - 1)
     limit_ms = sync_limit_ms(containers, nodes, max_per_node)
-    if sync_ms <= limit_ms or run.settings["simulated"] or HEARTBEATS.id in fixed:
+    if sync_ms <= limit_ms or settings["simulated"] or HEARTBEATS.id in fixed:
         return []
     return [
         f"A sync on the disk of {name} takes {quantity(sync_ms, 'ms')}. With {pluralize(containers, 'container')}, "

@@ -12,8 +12,7 @@ from ....module_utils.records.shapes import load
 from ....module_utils.records.step import StepRecord
 from ...display.bugs import BUGS, bug_message
 from ...results.model import Outcome
-from ..run import Run
-from .collected_measurements import CollectedMeasurements
+from ..collected_measurements import CollectedMeasurements
 from .fold import Recorded
 
 
@@ -23,12 +22,11 @@ class Measured(t.NamedTuple):
     bug: str = ""  # why a part is missing, in which case the run must not be judged
 
 
-def measure(run: Run) -> Measured:
-    collected = CollectedMeasurements(run)
+def measure(collected: CollectedMeasurements) -> Measured:
     try:
         return Measured(collected, _outcome(collected.recorded))
     except BUGS as error:
-        return _salvage(run, bug_message(error))
+        return _salvage(collected, bug_message(error))
 
 
 def _outcome(recorded: Recorded) -> Outcome:
@@ -37,12 +35,12 @@ def _outcome(recorded: Recorded) -> Outcome:
     return outcome
 
 
-def _salvage(run: Run, bug: str) -> Measured:
+def _salvage(collected: CollectedMeasurements, bug: str) -> Measured:
     """Add the modules' results one by one, and then the samples. Each that cannot be used fails its phase."""
-    steps = run.scenario["steps"]
+    steps = collected.steps
     step_ids = {step["key"]: step["id"] for step in steps}
-    usable, broken, left_out = Recorded(steps, {}, {}), run.failures, []
-    for key, result in CollectedMeasurements(run).results.items():
+    usable, broken, left_out = Recorded(steps, {}, {}), collected.failures, []
+    for key, result in collected.results.items():
         try:
             extended = dataclasses.replace(usable, records={**usable.records, key: load(StepRecord, result)})
             _outcome(extended)
@@ -50,7 +48,7 @@ def _salvage(run: Run, bug: str) -> Measured:
         except BUGS as error:
             left_out.append(key)
             _add_error(broken, step_ids.get(key, key), error)
-    collected = CollectedMeasurements(run, left_out)
+    collected = collected.without(left_out)
     try:
         return Measured(collected, _outcome(dataclasses.replace(collected.recorded, broken=broken)), bug)
     except BUGS as error:

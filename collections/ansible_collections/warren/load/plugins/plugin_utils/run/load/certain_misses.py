@@ -34,7 +34,7 @@ from ...phases import phase_of
 from ...phases.await_containers import Await
 from ...phases.step import Step
 from ...results.stored_files import PastLimitError
-from ..end.collected_measurements import CollectedMeasurements
+from ..collected_measurements import CollectedMeasurements
 from ..run import Run
 from ..stage_host import StageHost
 from . import faults

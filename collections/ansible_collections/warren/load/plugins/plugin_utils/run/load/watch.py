@@ -265,7 +265,7 @@ def collect(run: Run, host: StageHost, name: str) -> None:
         **({"run_id": run.id, "fetch_to": str(run.samples_dir)} if has_plan else {}),
     }
     if any("stats_file" in process for sampler in samplers for process in sampler["processes"]):
-        stop_sampler["_retired"] = list(retired_containers(run))
+        stop_sampler["_retired"] = list(retired_containers(run.state))
     stop_profiler = {"state": "stopped", **({"run_id": run.id, "fetch_to": str(run.profiles_dir)} if has_plan else {})}
     calls = [
         *([removal] * len(samplers) if removal else []),

@@ -33,7 +33,7 @@ PLAY = """
       failed_when: "'a/b' not in phase.msg"
     - name: sampler
       warren.load.sampler:
-        {dir: "{{ out }}/sampler", run_id: any, seconds: 1, processes: [{name: a, kind: other, pid: 1}]}
+        {dir: "{{ out }}/sampler", run_id: any, seconds: 1, processes: [{name: a, pid_file: /no/pid}]}
       when: not ansible_check_mode
     - {name: not ours, warren.load._framed: {module: ansible.builtin.ping, arguments: {}}}
 """

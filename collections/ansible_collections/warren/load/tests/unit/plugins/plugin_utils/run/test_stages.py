@@ -19,8 +19,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.content import 
 from ansible_collections.warren.load.plugins.plugin_utils.report.terminal_summary import summary as format_summary
 from ansible_collections.warren.load.plugins.plugin_utils.run import stages
 from ansible_collections.warren.load.plugins.plugin_utils.run.begin import planning, prepare, recorded
+from ansible_collections.warren.load.plugins.plugin_utils.run.collected_measurements import CollectedMeasurements
 from ansible_collections.warren.load.plugins.plugin_utils.run.end import assembly, conclude
-from ansible_collections.warren.load.plugins.plugin_utils.run.end.collected_measurements import CollectedMeasurements
 from ansible_collections.warren.load.plugins.plugin_utils.run.load import steps, watch
 from ansible_collections.warren.load.plugins.plugin_utils.run.stage_host import StageError
 from ansible_collections.warren.load.tests.support.runs import RUN_ID, Tasks

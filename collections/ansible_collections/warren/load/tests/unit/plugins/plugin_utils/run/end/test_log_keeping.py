@@ -28,6 +28,10 @@ WASTE = {"process": "worker-17", "what": "log"} | dict.fromkeys(
 UNSTARTABLE = {"id": "c", "fails_at": "", "node": "worker-17", "state": "", "outcome": "overdue", "listed_for": 1}
 
 
+def choose(run):
+    return log_keeping.choose(run.settings, run.state, run.inventory_samplers)
+
+
 def process(name, kind="worker"):
     return {"name": name, "kind": kind, "pid_file": f"/{name}/pid.json", "log_file": f"/{name}/log"}
 
@@ -47,12 +51,12 @@ def concluded(run, tmp_path):
 
 
 def test_a_red_run_keeps_all_logs_of_a_small_cluster(concluded):
-    assert log_keeping.choose(concluded()) == ["manager-1", "worker-1", "worker-2"]
+    assert choose(concluded()) == ["manager-1", "worker-1", "worker-2"]
 
 
 @pytest.mark.parametrize("case", [{"green": True}, {"ours": False}])
 def test_a_green_run_and_a_cluster_of_the_user_keep_none(concluded, case):
-    assert log_keeping.choose(concluded(**case)) == []
+    assert choose(concluded(**case)) == []
 
 
 @pytest.mark.parametrize(
@@ -73,7 +77,7 @@ def test_a_green_run_and_a_cluster_of_the_user_keep_none(concluded, case):
 )
 def test_of_many_workers_only_those_that_a_problem_names(concluded, monkeypatch, document, kept):
     monkeypatch.setattr(log_keeping, "load", lambda _path, masked: document_with(document))
-    assert log_keeping.choose(concluded(20)) == ["manager-1", *(f"worker-{number}" for number in kept)]
+    assert choose(concluded(20)) == ["manager-1", *(f"worker-{number}" for number in kept)]
 
 
 @pytest.mark.parametrize(
@@ -93,7 +97,7 @@ def test_of_many_workers_the_worst_keeps_its_log(concluded, monkeypatch, worst):
     rows[16] |= worst
     document = document_with({"measurements": {"resources": {"workers": rows}}})
     monkeypatch.setattr(log_keeping, "load", lambda _path, masked: document)
-    assert log_keeping.choose(concluded(20))[:2] == ["manager-1", "worker-17"]
+    assert choose(concluded(20))[:2] == ["manager-1", "worker-17"]
 
 
 @pytest.mark.parametrize(
@@ -110,21 +114,21 @@ def test_of_many_workers_one_that_a_finding_names_keeps_its_log(concluded, monke
     rows = [{"name": f"worker-{number}", "host": f"worker-{number}"} for number in range(1, 21)]
     document = document_with({"measurements": {"resources": {"workers": rows}, **measurements}})
     monkeypatch.setattr(log_keeping, "load", lambda _path, masked: document)
-    assert log_keeping.choose(concluded(20)) == ["manager-1", "worker-17"]
+    assert choose(concluded(20)) == ["manager-1", "worker-17"]
 
 
 def test_a_worker_that_did_not_join_keeps_its_log_unless_it_is_unreachable(concluded):
     red = concluded(20)
     for name, unreachable in (("worker-11", False), ("worker-12", True)):
         red.state.missing_workers[name] = {"reason": "", "unreachable": unreachable, "after_fault": False}
-    assert log_keeping.choose(red) == ["manager-1", "worker-11"]
+    assert choose(red) == ["manager-1", "worker-11"]
 
 
 def test_a_lost_host_is_not_tried_again(concluded):
     red = concluded()
     red.state.collected["worker-1"] = {"samplers": [{"unreachable": True}], "removals": [], "profilers": []}
-    assert log_keeping.choose(red) == ["manager-1", "worker-2"]
-    assert log_keeping.notes(red) == ["The logs on worker-1 were not kept: the host cannot be reached."]
+    assert choose(red) == ["manager-1", "worker-2"]
+    assert log_keeping.notes(red.state) == ["The logs on worker-1 were not kept: the host cannot be reached."]
 
 
 def test_only_the_logs_of_this_cluster_are_kept(concluded, tmp_path):
@@ -141,7 +145,7 @@ def test_only_the_logs_of_this_cluster_are_kept(concluded, tmp_path):
         return {"fetched": arguments["fetch_to"]}
 
     tasks.host.answers["evidence"] = evidence
-    tasks("keep_logs", log_keeping.choose(tasks.run())[0])
+    tasks("keep_logs", choose(tasks.run())[0])
     assert {path.name: path.read_text() for path in (tmp_path / "logs").iterdir()} == {
         "new.log": "new/log",
         "idle.log": "idle/log",

@@ -17,15 +17,17 @@ from ansible_collections.warren.load.plugins.plugin_utils.run.end import run_not
 @pytest.mark.parametrize(("sync", "containers", "warned"), [(3.0, 600, True), (3.0, 150, False), (1.0, 600, False)])
 def test_the_plan_warns_of_a_disk_that_is_too_slow_for_the_load(sync, containers, warned):
     state = types.SimpleNamespace(watched={"edge-1": {"samplers": [{"sync_times": {"manager-1": sync}}]}})
-    run = types.SimpleNamespace(state=state, settings={"containers": containers, "simulated": False})
-    assert ["above 2.08 ms" in note for note in run_notes.slow_disk_notes(run)] == ([True] if warned else [])
+    settings = {"containers": containers, "simulated": False}
+    assert ["above 2.08 ms" in note for note in run_notes.slow_disk_notes(settings, state)] == (
+        [True] if warned else []
+    )
 
 
 @pytest.mark.parametrize(("sync", "warned"), [(3.0, False), (4.0, True)])
 def test_workers_share_the_syncs_of_the_raft_log(sync, warned):
     state = types.SimpleNamespace(watched={"edge-1": {"samplers": [{"sync_times": {"manager-1": sync}}]}})
     settings = {"containers": 600, "nodes": 100, "per_node": 6, "simulated": False}
-    found = run_notes.slow_disk_notes(types.SimpleNamespace(state=state, settings=settings))
+    found = run_notes.slow_disk_notes(settings, state)
     assert ["above 3.57 ms" in note for note in found] == ([True] if warned else [])
 
 

@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.generator.polling.record_watch import container_times
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.text.host_trouble import NO_TEMPORARY_FOLDER
-from ansible_collections.warren.load.plugins.plugin_utils.run.end.collected_measurements import CollectedMeasurements
+from ansible_collections.warren.load.plugins.plugin_utils.run.collected_measurements import CollectedMeasurements
 from ansible_collections.warren.load.plugins.plugin_utils.run.load import lost_hosts
 from ansible_collections.warren.load.tests.confusion.worlds import rows
 from ansible_collections.warren.load.tests.support.runs import Tasks

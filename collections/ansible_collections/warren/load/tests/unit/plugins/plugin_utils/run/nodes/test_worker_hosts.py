@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.joins import Joins
-from ansible_collections.warren.load.plugins.plugin_utils.run.end.collected_measurements import CollectedMeasurements
+from ansible_collections.warren.load.plugins.plugin_utils.run.collected_measurements import CollectedMeasurements
 from ansible_collections.warren.load.plugins.plugin_utils.run.nodes import worker_hosts
 from ansible_collections.warren.load.tests.support.panics import CRASH
 from ansible_collections.warren.load.tests.support.runs import Tasks

@@ -10,27 +10,29 @@ import json
 from collections.abc import Collection
 from pathlib import Path
 
-from ....module_utils.records.measurements.endings import Ending
-from ....module_utils.records.measurements.profiles import ProfileReport
-from ....module_utils.records.measurements.resources import HollowStats, Resources
-from ....module_utils.records.measurements.services import CleanupResult, RoundTimes
-from ....module_utils.records.measurements.tree import Measurements
-from ....module_utils.records.sampling import Removal, SamplerResult
-from ....module_utils.records.shapes import load
-from ....module_utils.records.step import Returned, StepRecord
-from ...measure.containers import fleet_stats
-from ...measure.processes import process_figures
-from ...phases import PHASES
-from ...phases.folding import Observations
-from ...results.model import TestedProgram
-from .. import abort, earlier_containers
-from ..begin import builds
-from ..load import faults, own_commands
-from ..nodes import container_trial, node_starts, registrations, start_blame
-from ..run import Run
-from ..state import CollectionResults, Result
-from ..worker_kinds import count_workers
-from . import fold, run_notes
+from ...module_utils.records.measurements.endings import Ending
+from ...module_utils.records.measurements.profiles import ProfileReport
+from ...module_utils.records.measurements.resources import HollowStats, Resources
+from ...module_utils.records.measurements.services import CleanupResult, RoundTimes
+from ...module_utils.records.measurements.tree import Measurements
+from ...module_utils.records.sampling import Removal, SamplerResult
+from ...module_utils.records.shapes import load
+from ...module_utils.records.step import Returned, StepRecord
+from ..measure import tested_nodes
+from ..measure.containers import fleet_stats
+from ..measure.processes import process_figures
+from ..phases import PHASES
+from ..phases.folding import Observations
+from ..phases.step import Step
+from ..results.model import Environment, TestedProgram
+from . import abort, earlier_containers
+from .begin import builds
+from .end import fold, run_notes
+from .load import faults, own_commands
+from .nodes import container_trial, node_starts, registrations, start_blame
+from .run import Run
+from .state import CollectionResults, Result
+from .worker_kinds import count_workers
 
 # The key under which the result of unlocking the cluster is stored. The space prevents a clash with a step's key.
 RELEASE = "claim release"
@@ -47,6 +49,17 @@ class CollectedMeasurements:
     def __init__(self, run: Run, left_out: Collection[str] = ()) -> None:
         """``left_out`` has the keys of the ``results`` that cannot be used."""
         self._run, self._state, self._left_out = run, run.state, left_out
+
+    @property
+    def steps(self) -> list[Step]:
+        return self._run.scenario["steps"]
+
+    @property
+    def failures(self) -> dict[str, str]:
+        return self._run.failures
+
+    def without(self, keys: Collection[str]) -> CollectedMeasurements:
+        return CollectedMeasurements(self._run, keys)
 
     @cached
     def reporting_hosts(self) -> list[str]:
@@ -216,6 +229,28 @@ class CollectedMeasurements:
         return load(TestedProgram, program)
 
     @cached
+    def environment(self) -> Environment:
+        run, settings, preflight = self._run, self._run.settings, self.preflight
+        voters = preflight.get("voters", ())
+        environment = {
+            "program": self.program,
+            "hosts": run.tested["hosts"],
+            "managers": preflight.get("managers", []),
+            "security": preflight.get("security", ""),
+            "workers_ready": len(preflight.get("workers_ready", [])),
+            "hollow_workers": max(run.workers.hollow, settings["hollow_workers"] + len(settings["hollow_hosts"])),
+            "generator": run.host,
+            **({"generators": run.generators} if len(run.generators) > 1 else {}),
+            **({"containerd": run.containerd} if run.containerd else {}),
+            **({"hybrid_nodes": hybrids} if (hybrids := tested_nodes.hybrid_count(run.tested["reports"])) else {}),
+            **({"managers_wanted": wanted} if 0 < len(voters) < (wanted := settings["_managers_wanted"]) else {}),
+            "costs": run.costs,
+            "clock_factor": settings["clock_factor"],
+            **({"reproduces": settings["_reproduces"]} if settings["_reproduces"] else {}),
+        }
+        return load(Environment, environment)
+
+    @cached
     def fault_notes(self) -> list[str]:
         run = self._run
         if not run.fault:
@@ -226,7 +261,7 @@ class CollectedMeasurements:
     def findings(self, problems: list[str]) -> list[str]:
         """Return the notes on the run, with the ``problems`` that its steps reported."""
         candidates = [
-            *run_notes.resume_notes(self._run),
+            *run_notes.resume_notes(self.steps, self._state),
             *self.preflight.get("findings", []),
             self._run.variables.get("load_lock", {}).get("note"),
             *problems,
