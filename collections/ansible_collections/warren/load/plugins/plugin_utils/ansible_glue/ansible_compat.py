@@ -197,7 +197,7 @@ class ScriptedModules(ActionBase):
             constants.config.get_config_value(name, variables=variables)
             for name in ("INTERPRETER_PYTHON", "PYTHON_MODULE_RLIMIT_NOFILE")
         )
-        if file_limit or constants.DEFAULT_KEEP_REMOTE_FILES:
+        if file_limit or constants.DEFAULT_KEEP_REMOTE_FILES or self._task.async_val:
             return None
         try:
             python = self._templar.template(python)

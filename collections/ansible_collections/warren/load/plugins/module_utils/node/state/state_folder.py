@@ -20,10 +20,10 @@ from contextlib import contextmanager
 from typing import IO
 
 from ...files import replacing
-from . import unmarked_state
-from .trusted_paths import StateFolderError as StateFolderError  # noqa: PLC0414, the functions here raise it
+from . import trusted_paths, unmarked_state
 from .trusted_paths import check_permissions, open_folder
 
+StateFolderError = trusted_paths.StateFolderError
 MARKER = ".warren-load"
 MARKER_TEXT = "warren.load made this folder, and removes it with all that is in it.\n"
 ROOT_STATE_DIR = "/var/lib/warren-load"

@@ -41,4 +41,4 @@ if __name__ == "__main__":
     program = importlib.import_module(f"{PACKAGE}.{sys.argv[1]}")
     gc.freeze()
     gc.enable()
-    sys.exit(program.main(sys.argv[2:]))
+    raise SystemExit(program.main(sys.argv[2:]))

@@ -79,7 +79,7 @@ def containerd_exits(evidence: Evidence) -> Iterator[Finding]:
     """Report the embedded containerds that ended while their node ran. Their output is in the node's log."""
     resources = evidence.measurements.resources
     for row in (row for row in resources.containerds if row.ended or row.restarts):
-        node = next(node for node in resources.nodes if node.name == row.node)
+        node = {node.name: node for node in resources.nodes}[row.node]
         errors = (group.first for group in log_errors.groups(node))
         details = [f"{node.name} logged: {line}" for line in errors if "embedded-containerd" in line][:1]
         if place := evidence.log_place(node):

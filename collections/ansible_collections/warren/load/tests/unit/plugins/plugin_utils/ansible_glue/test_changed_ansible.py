@@ -161,7 +161,7 @@ class Action(compat.ScriptedModules, Packing):
 def configure(monkeypatch):
     path = f"{compat.COLLECTION}/plugins/modules/host_info.py"
     monkeypatch.setattr(compat, "module_loader", SimpleNamespace(find_plugin=lambda *_, **__: path))
-    method = Action(Mock(delegate_to=None), Mock(), Mock(), Mock(), Mock())._configure_module
+    method = Action(Mock(delegate_to=None, async_val=0), Mock(), Mock(), Mock(), Mock())._configure_module
     assert method(**MODULE)[1] == path
     return method
 
@@ -185,6 +185,11 @@ def test_a_module_is_packed_if_ansibles_loader_is(loader, configure, monkeypatch
 
 def test_a_module_is_packed_for_those_who_keep_remote_files(configure, monkeypatch):
     monkeypatch.setattr(compat.constants, "DEFAULT_KEEP_REMOTE_FILES", True)
+    assert configure(**MODULE)[0] == "packed"
+
+
+def test_an_asynchronous_module_is_packed_because_nobody_would_see_that_its_tree_is_missing(configure):
+    configure.__self__._task.async_val = 60
     assert configure(**MODULE)[0] == "packed"
 
 

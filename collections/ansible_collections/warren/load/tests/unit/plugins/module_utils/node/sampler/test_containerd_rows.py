@@ -101,7 +101,7 @@ def test_the_sampler_follows_a_child_named_containerd(tmp_path, folder):
         os.kill(pid, signal.SIGKILL)
         while process_table.start_time(pid):
             time.sleep(0.01)
-        node, row = sampler.collect(folder, "run-1", NONE).rows
+        node, row = list(sampler.collect(folder, "run-1", NONE).rows)
     finally:
         supervision.stop(pid_file, 0.0)
     assert (row.name, row.kind, row.node, row.pid, row.ended) == ("m's containerd", "containerd", "m", pid, True)
