@@ -30,14 +30,27 @@ HEAD = "import sys; sys.path[:] = filter(None, sys.path)"
 SCRIPT = HEAD + "\n{install}\nexec({launcher!a})\nlaunch(*{arguments!a})\n"
 INSTALL = """\
 import base64, contextlib, tempfile, zlib
-with contextlib.suppress(OSError), tempfile.NamedTemporaryFile(buffering=0) as file:
-    file.write(zlib.decompress(base64.b64decode({archive!a})))
+with contextlib.suppress(OSError), {opened} as file:
+    {written}
     sys.path.insert(0, file.name)
     from {package} import code_tree
     code_tree.install(sys.path.pop(0), {folder!a}, {digest!a})
 for name in [name for name in sys.modules if name.startswith("ansible_collections")]:
     del sys.modules[name]
 """
+
+
+def _installation(kind: code_trees.Kind, folder: str, is_here: bool) -> tuple[str, str]:
+    """Return a tree's digest, and the code that installs it. A host on this machine can read the controller's files."""
+    if is_here:
+        digest, path = code_trees.compiled()
+        opened, written = f"open({path!a}, 'rb')", ""
+    else:
+        digest, content = code_trees.encoded(kind)
+        opened = "tempfile.NamedTemporaryFile(buffering=0)"
+        written = f"file.write(zlib.decompress(base64.b64decode({content!a})))"
+    package = code_tree.__package__
+    return digest, INSTALL.format(opened=opened, written=written, package=package, folder=folder, digest=digest)
 
 
 class LaunchingAction(ScriptedModules):
@@ -77,8 +90,7 @@ class LaunchingAction(ScriptedModules):
                 return None
             digests = list(map(code_trees.digest, kinds))
             if self._installs:
-                digest, archive = code_trees.archive(kinds[-1], compiled=is_here)
-                install = INSTALL.format(archive=archive, package=code_tree.__package__, folder=folder, digest=digest)
+                digest, install = _installation(kinds[-1], folder, is_here)
                 digests = [digest]
         except AnsibleError, OSError:
             return None

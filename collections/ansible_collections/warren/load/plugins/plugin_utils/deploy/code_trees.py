@@ -17,6 +17,7 @@ from collections.abc import Callable, Iterator
 from importlib.util import MAGIC_NUMBER
 from pathlib import Path
 
+from ...module_utils.files import write_whole
 from ..ansible_glue import bytecode
 from ..ansible_glue.ansible_compat import ANSIBLE
 from ..paths import COLLECTION
@@ -85,17 +86,27 @@ def digest(kind: Kind) -> str:
     return _once(f"{kind}.digest", lambda: _digest_of(_sources(kind)))
 
 
-def archive(kind: Kind, *, compiled: bool) -> tuple[str, str]:
+def encoded(kind: Kind) -> tuple[str, str]:
     """Return a tree's digest, and its compressed zip archive in base64.
 
-    The digest differs from digest() if the collection has been edited since. ``compiled`` adds the controller's
-    bytecode, for a host on its own machine.
+    The digest differs from digest() if the collection has been edited since.
     """
 
     def build() -> str:
         sources = _sources(kind)
-        packed = archives.pack(sources | dict(_bytecode(kind) if compiled else ()))
-        return f"{_digest_of(sources)} {base64.b64encode(zlib.compress(packed, 0 if compiled else 9)).decode()}"
+        return f"{_digest_of(sources)} {base64.b64encode(zlib.compress(archives.pack(sources), 9)).decode()}"
 
-    name, _space, content = _once(f"{kind}.{'compiled' if compiled else 'source'}", build).partition(" ")
+    name, _space, content = _once(f"{kind}.encoded", build).partition(" ")
     return name, content
+
+
+def compiled() -> tuple[str, str]:
+    """Return the whole tree's digest, and the path of a zip archive with the controller's bytecode. Raises OSError."""
+    path = Path(bytecode.CACHE, "whole.zip")
+
+    def build() -> str:
+        sources = _sources("whole")
+        write_whole(path, archives.pack(sources | dict(_bytecode("whole"))))
+        return _digest_of(sources)
+
+    return _once("whole.compiled", build), str(path)

@@ -18,6 +18,7 @@ import typing as t
 from pathlib import Path
 
 from ...files import replacing
+from ...node.state import state_folder
 
 JOBS = "~/.ansible_async"  # results go here if they can, so that a full state folder cannot lose them
 CRASHED, TIMED_OUT = "_crashed", "_timed_out"
@@ -35,8 +36,9 @@ class Job(t.TypedDict):
 def detach(work_dir: Path, job: Job) -> None:
     """Answer the controller with the path of the results file, and return in a background process.
 
-    ``work_dir`` must be known to be safe. Raises OSError.
+    Raises OSError or StateFolderError.
     """
+    state_folder.make(str(work_dir.absolute()), marked=False)  # a cleanup must start on a full disk
     _take_lease(work_dir, job)
     results_file = _new_results_file(work_dir)
     reader, writer = os.pipe()

@@ -278,10 +278,10 @@ def run_phase(
     if module.check_mode and changing and not knows_check_mode:
         module.exit_json(changed=True, measurements={}, audit={}, stopped=None, problems=[], retries={}, rpcs={})
     try:
-        for folder in (run_dir, work_dir):
-            state_folder.make(str(folder.absolute()))
         if params["_job"]:
             job.detach(work_dir, params["_job"])
+        for folder in (run_dir, work_dir):
+            state_folder.make(str(folder.absolute()))
     except state_folder.StateFolderError as error:
         module.fail_json(msg=f"work_dir: {error}")
     except OSError as error:

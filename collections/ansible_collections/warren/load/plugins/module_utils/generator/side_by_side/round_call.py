@@ -27,7 +27,6 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 def run(params: t.Any, check_mode: bool) -> t.Mapping[str, object]:
     spec, work_dir = params["spec"] | {"kinds": params["kinds"]}, Path(params["work_dir"])
     try:
-        state_folder.make(str(work_dir))
         job.detach(work_dir, params["_job"])
         return {"sides": round_process.run(spec, work_dir, params["lock_file"], params["deadline"])}
     except (round_process.RoundError, state_folder.StateFolderError, OSError) as error:

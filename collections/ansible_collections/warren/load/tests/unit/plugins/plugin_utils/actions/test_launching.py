@@ -108,7 +108,7 @@ def test_a_nodes_tree_has_all_that_its_files_import_and_nothing_of_the_generator
 
 
 def test_a_nodes_tree_is_smaller_than_the_modules_that_a_worker_would_get_in_one_run():
-    assert len(code_trees.archive("node", compiled=False)[1]) < 700_000
+    assert len(code_trees.encoded("node")[1]) < 700_000
 
 
 def test_ansible_packs_every_call_with_the_module_for_nodes():
