@@ -95,7 +95,7 @@ MANY = """
 
 # A step whose engine is the test.
 STEP = """
-import json, pathlib
+import json, os, pathlib
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ProgressAction
 
 class ActionModule(ProgressAction):
@@ -104,7 +104,7 @@ class ActionModule(ProgressAction):
     def _execute_module(self, _module, arguments, **_more):
         folder = pathlib.Path(arguments["work_dir"])
         (folder / "status.json").write_text(json.dumps({"done": 1, "total": 2, "text": "1 of 2 calls"}))
-        return {"results_file": str(folder / "result")}
+        return {"results_file": str(folder / "result"), "pid": os.getpid()}
 """
 
 ENDED = """

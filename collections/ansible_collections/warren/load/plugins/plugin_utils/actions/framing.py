@@ -24,7 +24,7 @@ from ...module_utils.text import untrusted
 from ..ansible_glue.ansible_compat import shell_executable, with_crash_message
 from ..settings.follow_up import remember_cluster
 from .launching import LaunchingAction
-from .routes import route
+from .routes import route, writes_state
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable
@@ -96,8 +96,9 @@ class FramedAction(LaunchingAction):
     def _execute_module(
         self, module_name: str | None = None, module_args: dict[str, t.Any] | None = None, **options: t.Any
     ) -> dict[str, t.Any]:
-        routed = route(module_name or self._task.action, self._task.args if module_args is None else module_args)
-        return with_crash_message(super()._execute_module(*routed, **options))
+        module, arguments = module_name or self._task.action, self._task.args if module_args is None else module_args
+        self._writes_state = writes_state(module, arguments)
+        return with_crash_message(super()._execute_module(*route(module, arguments), **options))
 
     def _low_level_execute_command(self, cmd: str, sudoable: bool = True, **options: t.Any) -> Reply:
         frame, execute = OutputFrame(), super()._low_level_execute_command

@@ -56,6 +56,8 @@ def _installation(kind: code_trees.Kind, folder: str, is_here: bool) -> tuple[st
 class LaunchingAction(ScriptedModules):
     """Base class for action plugins that run our modules."""
 
+    _writes_state = False
+    """Whether the module writes to the state folder. No other leaves a tree, so that a refusal touches nothing."""
     _installs = False
     _pipelined_as = ""
     _refusal: Path | None = None
@@ -75,20 +77,21 @@ class LaunchingAction(ScriptedModules):
 
     def module_script(self, module: str, arguments: dict[str, object], variables: Variables) -> str | None:
         is_here = self._connection.transport in (connections.LOCAL, connections.NETNS)
-        may_write = not variables.get("ansible_check_mode")
-        if self._installs and not (may_write or is_here):
-            return None
-        kinds: list[code_trees.Kind] = (
-            ["whole"] if is_here or module not in code_trees.NODE_MODULES else ["whole", "node"]
-        )
+        may_write = self._writes_state and not variables.get("ansible_check_mode")
+        is_node = not is_here and module in code_trees.NODE_MODULES
+        kinds: list[code_trees.Kind] = ["whole", "node"] if is_node else ["whole"]
         try:
-            state_dir = self._state_dir(variables, is_here) if may_write or not is_here else bytecode.CACHE
-            folder, install = f"{state_dir}/{code_tree.FOLDER}", ""
+            folder, install = f"{self._state_dir(variables, is_here)}/{code_tree.FOLDER}", ""
+            digests = list(map(code_trees.digest, kinds))
+            is_own = is_here and not self._connection.become
+            if is_own and not may_write and (self._installs or not any(Path(folder).glob(f"{digests[0]}-*"))):
+                folder = f"{bytecode.CACHE}/{code_tree.FOLDER}"  # it goes with the playbook
+            elif self._installs and not may_write:
+                return None
             place = f"{variables['inventory_hostname']} {bool(self._connection.become)} {folder}"
             self._refusal = Path(bytecode.CACHE, f"{hashlib.sha256(os.fsencode(place)).hexdigest()}.refused")
             if self._refusal.exists():
                 return None
-            digests = list(map(code_trees.digest, kinds))
             if self._installs:
                 digest, install = _installation(kinds[-1], folder, is_here)
                 digests = [digest]

@@ -87,7 +87,7 @@ def test_only_ansibles_own_modules_are_packed(tmp_path, pipelining):
 def test_everything_works_where_no_tree_can_be_kept(tmp_path):
     (tmp_path / "state").mkdir()
     (tmp_path / "state").chmod(0o777)
-    assert packed_tasks(tmp_path) == ["short name", "internal", "phase", "sampler", "not ours"]
+    assert packed_tasks(tmp_path) == ["phase", "sampler", "not ours"]
     assert (tmp_path / "sampler/code").is_dir()
     assert not list((tmp_path / "state").iterdir())
 
