@@ -166,7 +166,7 @@ job:
     The value to pass as O(job) to the next task. If the module returns this value, it returns no other results.
   returned: with O(ask_after), if no container runs yet
   type: str
-  sample: /root/.ansible_async/j123.456
+  sample: /root/.ansible_async/job-k3v9x2ab
 audit:
   description: >-
     Always empty, because this module does not measure the generator's own delay. For that measurement, see

@@ -13,7 +13,7 @@ from . import ansible_compat
 Variables = ansible_compat.Variables
 CLUSTER_GROUPS = ("generators", "managers", "workers", "hollow_workers")
 COMPANIONS, SHARERS, STANDBY = "warren_load_companions", "warren_load_sharers", "warren_load_standby"  # groups
-EVALUATED = "_load_evaluated"  # the variable in which every playbook registers the result of the action `_evaluate`
+EVALUATED = "_load_evaluated"  # the variable in which every playbook registers the result of the call `_evaluate`
 SERVICE_VALUES = "service_values"  # its key for the values in the services file: JSON, which Ansible copies quickly
 
 

@@ -141,7 +141,7 @@ class Trial(t.TypedDict):
 
 
 class AsyncJob(t.TypedDict):
-    """A module that runs in the background: its async job id, and the last profiling request forwarded for it."""
+    """A module that runs in the background: its results file, and the last profiling request forwarded for it."""
 
     job: str
     capture: Result | None

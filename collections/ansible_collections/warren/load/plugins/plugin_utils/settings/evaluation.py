@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Evaluate the templates of the settings once for a run or series.
 
-Ansible evaluates a template wherever it is used, and each task has a process of its own. So the action `_evaluate`
+Ansible evaluates a template wherever it is used, and each task has a process of its own. So the call `_evaluate`
 evaluates the settings at the start, and its registered result keeps their values in memory. A setting of the whole
 cluster has one value, which is the generator's. A host's own setting has one for each host.
 """
