@@ -88,6 +88,11 @@ options:
     type: bool
     default: true
     version_added: 0.11.0
+  _give_up:
+    description: Private to the collection. Whether to give up sooner once the scheduler has missed its limit.
+    type: bool
+    default: true
+    version_added: 0.12.0
 """
 
 EXAMPLES = r"""

@@ -84,6 +84,11 @@ options:
     type: bool
     default: false
     version_added: 0.3.0
+  _delete_seconds:
+    description: Private to the collection. For how long services are deleted with O(discard).
+    type: float
+    default: 60
+    version_added: 0.12.0
   _stop_timeout:
     description:
       - Private to the collection. The seconds that a worker gets to stop a container that Warren retired. The module

@@ -118,6 +118,7 @@ class Await(Phase[AwaitResult]):
             "ask_after": ASK_AFTER if options["container_hosts"] else None,
             "_hollow_workers": options["hollow_pid_file"],
             "_pulls_images": options["real_workers"],
+            "_give_up": options["give_up"],
             "clock_factor": timing.clock_factor(options),
             **probe_services.arguments(options, spread=False),
         }

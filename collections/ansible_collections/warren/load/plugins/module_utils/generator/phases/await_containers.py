@@ -97,6 +97,7 @@ class Options:
     check_mode: bool = False
     _hollow_workers: str | None = None
     _pulls_images: bool = True
+    _give_up: bool = defaults.GIVE_UP
 
     def __post_init__(self) -> None:
         check_run_id(self.run_id)
@@ -359,7 +360,7 @@ class _Wait:
         self.tracker = _ContainerTracker(options, initial.early, self.awaited.sizes)
         self.poller = Observer(cluster)  # lists only containers, so that its counters show the cost of those polls
         self._changes = Changes(reporter)
-        self._pace = ProgressMonitor(self.expected, reporter)
+        self._pace = ProgressMonitor(self.expected, reporter, give_up=options._give_up)
         self._workers = _WorkerMonitor(self._observer, reporter, self._changes)
         self.unplaced = Unplaced()
         self.reports = HollowReports(options._hollow_workers)

@@ -96,13 +96,14 @@ class HollowReports:
 class ProgressMonitor:
     """Tracks progress towards ``expected`` running containers, and requests profiles of Warren if it is too slow."""
 
-    def __init__(self, expected: int, reporter: Reporter) -> None:
-        self.expected, self._reporter = expected, reporter
+    def __init__(self, expected: int, reporter: Reporter, *, give_up: bool = True) -> None:
+        self.expected, self._reporter, self._give_up = expected, reporter, give_up
         # Each entry is (poll time, progress), where progress is the number of placed plus running containers.
         # Progress is stored as a running maximum, so that a restarted container is not counted twice.
         self._polls: list[tuple[float, int]] = []
         self._captures: list[float] = []
         self._most_placed = 0
+        self._placing_since = math.inf
         self._began = self._busy_at = self._pulling_at = time.monotonic()
 
     def reason_to_give_up(self, running: int, placed: int, pulling: int) -> str | None:
@@ -113,6 +114,8 @@ class ProgressMonitor:
         now = time.monotonic()
         progress = min(running, self.expected) + min(placed, self.expected)
         self._polls.append((now, max(progress, self._polls[-1][1]) if self._polls else progress))
+        if placed:
+            self._placing_since = min(self._placing_since, now)
         if placed > self._most_placed or running < placed:
             self._busy_at, self._most_placed = now, max(placed, self._most_placed)
         # Ignore slow progress during an image pull, because a worker starts many containers at once afterwards.
@@ -123,14 +126,19 @@ class ProgressMonitor:
         seconds_left = self._reporter.time_left()
         seconds_needed = self._time_needed(STALL_SECONDS) if now - self._pulling_at >= STALL_SECONDS else 0.0
         max_seconds = MARGIN * seconds_left
-        if seconds_left > STALL_SECONDS and min(seconds_needed, self._time_needed(GIVE_UP_WINDOW)) > max_seconds:
+        limit = min(self._reporter.limits.get(name, math.inf) for name in ("schedule-p95", "scheduler-latency"))
+        has_missed = placed < 0.95 * self.expected and now - self._began >= limit
+        # Once the run is certain to fail and has its profile, a steady pace gets no benefit of the doubt.
+        is_steady = seconds_needed < math.inf and now - self._placing_since >= PROFILE_WINDOW
+        is_brief = self._give_up and has_missed and is_steady and now >= self._first_capture_ends()
+        window, allowed = (PROFILE_WINDOW, seconds_left) if is_brief else (GIVE_UP_WINDOW, max_seconds)
+        if seconds_left > STALL_SECONDS and min(seconds_needed, self._time_needed(window)) > allowed:
             return (
-                f"{running} of {self.expected} containers run, and at the pace of the last {GIVE_UP_WINDOW:.0f} s the "
+                f"{running} of {self.expected} containers run, and at the pace of the last {window:.0f} s the "
                 f"rest would not run within the {seconds_left:.0f} s that remain of warren_load_await_deadline"
             )
         too_slow = seconds_needed == math.inf or min(seconds_needed, self._time_needed(PROFILE_WINDOW)) > max_seconds
-        burst_limit = self._reporter.limits.get("schedule-p95", math.inf)
-        if too_slow or (placed < 0.95 * self.expected and now - self._began >= burst_limit):
+        if too_slow or has_missed:
             self._request_capture(now)
         return None
 
@@ -138,6 +146,9 @@ class ProgressMonitor:
         """Wait until Warren is no longer being profiled, so that profiling does not slow the next timed calls."""
         if self._captures:
             await self._reporter.pause(max(0.0, self._captures[-1] + CAPTURE_LEAD + CAPTURE_SECONDS - time.monotonic()))
+
+    def _first_capture_ends(self) -> float:
+        return min(self._captures, default=math.inf) + CAPTURE_LEAD + CAPTURE_SECONDS
 
     def _request_capture(self, now: float) -> None:
         is_due = not self._captures or now - self._captures[-1] >= CAPTURE_INTERVAL

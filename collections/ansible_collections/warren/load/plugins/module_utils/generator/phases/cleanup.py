@@ -58,6 +58,7 @@ class Options:
     tell_containers: bool = False
     check_mode: bool = False
     discard: bool = False
+    _delete_seconds: float = DISCARD_TIMEOUT
     _stop_timeout: float = 0.0
     _read_back: int = 0
     _own_cluster: bool = False
@@ -266,7 +267,7 @@ def _listed_nodes(checks: FinalChecks) -> Collection[str] | None:
 async def _remove(cleanup: Cleanup, options: Options, reporter: Reporter) -> None:
     """Run the cleanup, then count what is left."""
     async with suppress_container_reports(options.hollow_workers):
-        cleanup.until = time.monotonic() + (DISCARD_TIMEOUT if options.discard else math.inf)
+        cleanup.until = time.monotonic() + (options._delete_seconds if options.discard else math.inf)
         await cleanup.run()
     timed_out = time.monotonic() >= cleanup.until
     try:
@@ -275,8 +276,8 @@ async def _remove(cleanup: Cleanup, options: Options, reporter: Reporter) -> Non
         reporter.problems.append(f"the final count of leftovers failed ({error}); the previous count is reported")
     if timed_out and (undeleted := cleanup.services_left - cleanup.undeletable):
         reporter.problems.append(
-            f"the deletes were stopped after {DISCARD_TIMEOUT:g} s with {pluralize(len(undeleted), 'service')} to go, "
-            "as the cluster is discarded"
+            f"the deletes were stopped after {options._delete_seconds:g} s with {pluralize(len(undeleted), 'service')} "
+            "to go, as the cluster is discarded"
         )
 
 

@@ -10,12 +10,13 @@ from ....module_utils.records.run_names import seed_of
 from ...phases.rollout import stop_timeout
 from ...settings.model import Settings
 from .. import earlier_containers, service_values
-from ..load import capture_requests, faults, own_commands
+from ..load import capture_requests, certain_misses, faults, own_commands
 from ..run import Run
 from ..stage_host import StageHost, require_success
 from ..state import Result, RunState
 
 JOB = "the cleanup"  # the cleanup's key in state.jobs; it contains a space, so it cannot clash with a step's key
+BRIEF_DELETES = 5.0  # seconds for deleting services on an overloaded cluster that is about to be discarded
 RELEASE_DEADLINE = 30.0  # the time limit in seconds for releasing the run's claim on the cluster
 
 
@@ -32,6 +33,8 @@ def clean_up(run: Run, host: StageHost) -> Result:
         state.compares_commands = True
         return dict(capture_requests.ask("compare_commands", hosts, then="end_steps.yml"))
     active_faults, long_list = faults.still_active(run), run.schedule.run["long_list"]
+    # On such a manager, each further check takes half a minute and adds nothing to the cause.
+    is_brief = run.discards_cluster and certain_misses.is_overloaded(run)
     arguments = {
         **settings["connection"],
         "run_id": run.id,
@@ -39,7 +42,7 @@ def clean_up(run: Run, host: StageHost) -> Result:
         "losses_judged": True,
         "tell_containers": run.real_workers,
         "_stop_timeout": None if active_faults else _stop_timeout(settings),
-        "_read_back": run.schedule.creates_read_back if state.plan and not active_faults else None,
+        "_read_back": run.schedule.creates_read_back if state.plan and not (active_faults or is_brief) else None,
         "_own_cluster": settings["ours"],
         "_long_list": long_list,
         "_full_races": not run.fault and _rules_out_lost_updates(settings, long_list=long_list),
@@ -53,6 +56,7 @@ def clean_up(run: Run, host: StageHost) -> Result:
                 job, limits = state.jobs.pop(JOB, None), capture_requests.profiling_thresholds(run)
                 options |= {"_masked": service_values.of_kinds(run.settings["kinds"])}
                 options |= {"discard": run.discards_cluster, "limits": limits or None, **(job or {})}
+                options |= {"_delete_seconds": BRIEF_DELETES if is_brief else None}
                 result = host.call("cleanup", {**arguments, **options})
                 if "job" in result:
                     state.jobs[JOB] = capture_requests.job_of(result, job)

@@ -73,6 +73,12 @@ class _Progress:
         lost = max((wait.lost or 0 for wait in waits), default=0)
         return Measurements(invariants=RunInvariants(writes_lost=Figure(value=lost)))
 
+    def late_containers(self) -> Measurements:
+        """Return what the last wait measured, if it gave up."""
+        step = self.step_that_gave_up()
+        is_wait = step is not None and step["phase"] == Await.name
+        return load(Measurements, {Await.name: self._measured(step)} if step and is_wait else {})
+
     def lost_workers(self) -> Measurements:
         required = [] if self._run.fault else CollectedMeasurements(self._run).required_workers()
         down = sum(self._journal.nodes.get(name) == "down" for name in required)
@@ -120,14 +126,20 @@ def _needs_running(step: Step) -> bool:
     return phase_of(step).needs_running(step)
 
 
-_CRASHES = "process-stability"
+_CRASHES, _OVERLOAD = "process-stability", "scheduler-latency"
 # By objective: what is known of its value, and which steps its miss spoils.
 _SPOILERS: dict[str, tuple[Callable[[_Progress], Measurements], Callable[[Step], bool]]] = {
     _CRASHES: (_Progress.crashes, lambda _step: True),
     "writes-applied": (_Progress.lost_writes, lambda _step: True),
     "workers-kept": (_Progress.lost_workers, _needs_running),
     "containers-stable": (_Progress.extra_containers, lambda step: phase_of(step).exclusive),
+    _OVERLOAD: (_Progress.late_containers, lambda _step: True),
 }
+
+
+def is_overloaded(run: Run) -> bool:
+    """Return whether steps were skipped because the scheduler could not place the load."""
+    return any(record.get("spoiled_by") == _OVERLOAD for record in run.state.records.values())
 
 
 def spoiling(run: Run, host: StageHost, group: Sequence[Step]) -> CertainMiss | None:

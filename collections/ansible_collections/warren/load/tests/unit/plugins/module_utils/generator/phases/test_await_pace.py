@@ -28,11 +28,11 @@ from .conftest import RUN_ID
 class Wait:
     """Polls ``state(seconds)``, which returns the running, placed and pulling containers, once a second."""
 
-    def __init__(self, monkeypatch, state, expected=1000, deadline=300, limits=None):
+    def __init__(self, monkeypatch, state, expected=1000, deadline=300, limits=None, **options):
         self.now, self.deadline, self.captures, self.reason = 0, deadline, [], None
         self.limits = {"scheduler-latency": 10.0} if limits is None else limits
         monkeypatch.setattr(await_pace, "time", types.SimpleNamespace(monotonic=lambda: self.now))
-        self.pace = await_pace.ProgressMonitor(expected, self)
+        self.pace = await_pace.ProgressMonitor(expected, self, **options)
         while self.now < deadline and state(self.now)[0] < expected:
             if reason := self.pace.reason_to_give_up(*state(self.now)):
                 self.reason = reason
@@ -70,7 +70,7 @@ SLOW = {
 
 @pytest.mark.parametrize("state", HEALTHY.values(), ids=HEALTHY)
 def test_a_wait_that_ends_in_time_is_left_alone(monkeypatch, state):
-    wait = Wait(monkeypatch, state)
+    wait = Wait(monkeypatch, state, limits={"scheduler-latency": 300.0})
     assert (wait.reason, wait.captures) == (None, [])
     assert wait.now < 300
 
@@ -85,10 +85,10 @@ def test_a_slow_scheduler_is_not_given_up_on(monkeypatch, state):
 @pytest.mark.parametrize(
     ("state", "ends", "reason", "captures"),
     [
-        (lambda now: (500, 500, 0), 90, "placed no container for 90 s", [20, 65]),
+        (lambda now: (500, 500, 0), 90, "placed no container for 90 s", [10, 55]),
         (lambda now: (500 + now % 7 * 50, 1000, 0), 126, "would not run within the 874 s", [26, 71, 116]),
         (lambda now: (999, 1000, 0), 120, "999 of 1000 containers run", [20, 65, 110]),
-        (placing(lambda now: now // 4), 120, "would not run", [60, 105]),
+        (placing(lambda now: now // 4), 64, "would not run", [10, 55]),
     ],
     ids=["stopped", "restarting", "one stuck", "too slow"],
 )
@@ -98,12 +98,20 @@ def test_a_cluster_that_never_settles_is_profiled_and_ends_early(monkeypatch, st
     assert reason in wait.reason
 
 
-def test_a_judged_burst_is_profiled_once_it_has_missed_its_limit(monkeypatch):
-    wait = Wait(monkeypatch, HEALTHY["slow but steady"], limits={"schedule-p95": 10.0})
+@pytest.mark.parametrize(("limits", "give_up", "ends"), [(None, True, 64), (None, False, 120), ({}, True, 120)])
+def test_a_wait_that_has_missed_its_limit_ends_soon_after_its_profile(monkeypatch, limits, give_up, ends):
+    wait = Wait(monkeypatch, placing(lambda now: now // 4), deadline=1000, limits=limits, give_up=give_up)
+    assert (wait.now, "would not run" in wait.reason) == (ends, True)
+    assert not wait.limits or wait.captures[0] + await_pace.CAPTURE_SECONDS < wait.now
+
+
+@pytest.mark.parametrize("objective", ["schedule-p95", "scheduler-latency"])
+def test_a_scheduler_is_profiled_once_it_has_missed_its_limit(monkeypatch, objective):
+    wait = Wait(monkeypatch, HEALTHY["slow but steady"], limits={objective: 10.0})
     assert wait.captures == [10, 55, 100]
 
 
-@pytest.mark.parametrize(("limits", "ends"), [(None, 34), ({}, 22)])
+@pytest.mark.parametrize(("limits", "ends"), [(None, 24), ({}, 22)])
 def test_a_capture_ends_before_the_next_measurement(monkeypatch, limits, ends):
     wait = Wait(monkeypatch, lambda now: (1000, 1000, 0) if now >= 22 else (0, 0, 0), limits=limits)
     asyncio.run(wait.pace.wait_for_capture())

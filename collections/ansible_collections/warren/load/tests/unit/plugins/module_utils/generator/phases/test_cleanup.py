@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import asyncio
+import dataclasses
 import time
 import types
 
@@ -494,9 +495,8 @@ def test_slow_deletes_of_a_discarded_cluster_leave_no_leftovers(run_phase, clust
 
     fill(cluster, services=40)
     deleting(cluster, monkeypatch, delete)
-    monkeypatch.setattr(cleanup, "DISCARD_TIMEOUT", 0.3)
     monkeypatch.setattr(purge, "HUNG_TIMEOUT_DISCARDING", 0.01)
-    ran = run_phase(cleanup, DISCARDING)
+    ran = run_phase(cleanup, dataclasses.replace(DISCARDING, _delete_seconds=0.3))
     measured, left = ran.measurements, len(cluster.services)
     assert (measured["services_left"], measured["services_discarded"]) == (0, left)
     assert measured["containers_left_behind"] is None

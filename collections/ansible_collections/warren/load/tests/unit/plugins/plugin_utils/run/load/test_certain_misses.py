@@ -22,6 +22,7 @@ GLOBAL = [
     {"event": "created", "service": "a", "id": "a"},
     {"event": "containers", "at": 2, "of": {"a": ["1"]}, "on": {"worker-1": ["1"]}},
 ]
+LATE = {"scheduling_latency": {"p99": {"value": 121.0, "unit": "s", "n": 10000}}}
 SECOND_ON_A_NODE = {"event": "containers", "at": 7, "of": {"a": ["2"]}, "on": {"worker-1": ["2"]}}
 
 
@@ -72,6 +73,8 @@ def skipped(tasks):
     [
         ({}, []),
         ({"awaited": {"settled": False}}, ["scale"]),
+        ({"awaited": LATE}, []),
+        ({"awaited": LATE | {"settled": False}}, ["scale", "latency"]),
         ({"awaited": {"lost": 2}}, ["scale", "latency"]),
         ({"events": [SECOND_ON_A_NODE]}, ["scale"]),
         ({"events": [status("down")]}, ["scale"]),
@@ -82,6 +85,12 @@ def skipped(tasks):
 )
 def test_a_certain_miss_skips_the_steps_that_it_would_spoil(play, trouble, spoiled):
     assert skipped(play(**trouble)) == spoiled
+
+
+@pytest.mark.parametrize(("give_up", "seconds"), [(True, 5.0), (False, None)])
+def test_an_overloaded_cluster_that_is_discarded_gets_a_brief_cleanup(play, give_up, seconds):
+    (arguments,) = play(LATE | {"settled": False}, give_up=give_up).host.called("cleanup")
+    assert (arguments.get("_delete_seconds"), bool(arguments.get("_read_back"))) == (seconds, not give_up)
 
 
 def test_a_worker_that_the_run_can_spare_is_no_certain_miss(play):
