@@ -56,11 +56,11 @@
           ansible.builtin.import_role:
             name: warren.load.simulator
             rolespec_validate: false
-          when:
-            - not bring_up_cluster.sandbox
-            - >-
-              bring_up_cluster.simulated or bring_up_cluster.hollow_hosts | length > 0 or bring_up_cluster.hollow_workers > 0
-              or bring_up_cluster.capacity_dimension == 'nodes'
+          vars:
+            _simulator_wanted: >-
+              {{ not bring_up_cluster.sandbox
+                 and (bring_up_cluster.simulated or bring_up_cluster.hollow_hosts | length > 0 or bring_up_cluster.hollow_workers > 0
+                      or bring_up_cluster.capacity_dimension == 'nodes') }}
       rescue: *remember
 
     - name: Create the hosts of the sandbox, and remember errors
@@ -111,7 +111,8 @@
             name: warren.load.simulator
             rolespec_validate: false
           run_once: true
-          when: bring_up_cluster.sandbox and bring_up_cluster.binary == ''
+          vars:
+            _simulator_wanted: "{{ bring_up_cluster.sandbox and bring_up_cluster.binary == '' }}"
 
         - name: Prepare the containerd of a hybrid node
           ansible.builtin.include_role:
@@ -171,8 +172,12 @@
   gather_facts: false
   tags: [bring_up]
   tasks:
+    - &skip_without_workers
+      name: Skip this without worker hosts
+      ansible.builtin.meta: end_play
+      when: groups['workers'] | default([]) | length == 0
+
     - name: Choose the workers, and remember errors
-      when: groups['workers'] | default([]) | length > 0
       block:
         - name: Find the workers that need a start
           warren.load._run: {stage: choose_workers}
@@ -255,8 +260,9 @@
   gather_facts: false
   tags: [bring_up]
   tasks:
+    - *skip_without_workers
+
     - name: Count the workers, and remember errors
-      when: groups['workers'] | default([]) | length > 0
       block:
         - name: Check that enough workers are ready
           warren.load._run: {stage: count_workers}
@@ -313,7 +319,8 @@
           ansible.builtin.import_role:
             name: warren.load.simulator
             rolespec_validate: false
-          when: bring_up_cluster.sandbox and bring_up_cluster.binary != ''
+          vars:
+            _simulator_wanted: "{{ bring_up_cluster.sandbox and bring_up_cluster.binary != '' }}"
 
         - name: Run the hollow workers
           ansible.builtin.import_role:

@@ -8,12 +8,15 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [always]
+  vars:
+    settings_inventory_errors: "{{ query('warren.load._inventory_errors', needs_hosts=settings_needs_hosts | default(true)) }}"
   tasks:
+    - name: Skip this if every inventory was parsed
+      ansible.builtin.meta: end_play
+      when: settings_inventory_errors | length == 0
+
     - name: Check that every inventory was parsed
       warren.load._call:
         call: _fail
         msg: "{{ settings_inventory_errors | join('\n') }}"
       run_once: true
-      when: settings_inventory_errors | length > 0
-      vars:
-        settings_inventory_errors: "{{ query('warren.load._inventory_errors', needs_hosts=settings_needs_hosts | default(true)) }}"

@@ -59,6 +59,10 @@
   vars:
     series_cluster: "{{ lookup('warren.load.cluster') }}"
   tasks:
+    - name: Skip hosts where the playbooks start no lasting manager
+      ansible.builtin.meta: end_host
+      when: not series_cluster.ours or series_cluster.sandbox
+
     - name: Find the manager of this host
       warren.load._call:
         call: _process
@@ -67,7 +71,6 @@
         pid_file: "{{ series_cluster.node_dir }}/pid.json"
       register: series_manager
       check_mode: false
-      when: series_cluster.ours and not series_cluster.sandbox
 
 # Side-by-side rounds start Warren without _bring_up.yml.
 - name: Correct the clocks of our own VMs

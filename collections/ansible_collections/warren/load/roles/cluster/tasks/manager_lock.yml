@@ -1,6 +1,10 @@
 ---
 # Updates the lock file that all controllers share.
 # If the lock's host is unreachable or not writable, the run is protected only by its claim, a service that reserves the cluster.
+- name: Skip this if no host holds such a lock
+  ansible.builtin.meta: end_role
+  when: lookup('warren.load.cluster').lock_host == ''
+
 - name: Update the lock on the first manager
   warren.load._call:
     call: _run_lock
@@ -16,4 +20,3 @@
   failed_when: cluster_manager_lock.holder is defined and cluster_locking.refuse | default(true)
   vars:
     cluster_settings: "{{ lookup('warren.load.cluster') }}"
-  when: cluster_settings.lock_host != ''

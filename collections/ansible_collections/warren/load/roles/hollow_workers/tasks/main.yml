@@ -54,6 +54,9 @@
     - hollow_workers_cluster.fleet.count > 0
     - hollow_workers_cluster.workers_apart | length == 0
 
+- name: Skip the rest if the workers share a process
+  ansible.builtin.meta: end_role
+  when: hollow_workers_cluster.workers_apart | length == 0
+
 - name: Start hollow workers in separate processes
   ansible.builtin.include_tasks: start_one_process_each.yml
-  when: hollow_workers_cluster.workers_apart | length > 0

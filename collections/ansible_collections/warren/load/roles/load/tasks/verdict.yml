@@ -39,9 +39,12 @@
         msg: "warren.load verdict: {{ load_verdict.stats.verdict }}"
       when: not ansible_check_mode
 
+    - name: Skip the rest for a green run
+      ansible.builtin.meta: end_role
+      when: not load_verdict.fails
+
     - name: Check the verdict
       warren.load._call:
         call: _fail
         msg: "{{ load_verdict.reason }}"
         _summarised: "{{ load_verdict.summarised }}"
-      when: load_verdict.fails

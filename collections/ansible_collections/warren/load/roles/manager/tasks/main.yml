@@ -64,6 +64,9 @@
     - not (manager_cluster.sandbox and manager_cluster.simulated) or 'client-certificates' in manager_cluster.defects
     - "[inventory_hostname] == manager_running[:1]"
 
+- name: Skip the rest for a single manager
+  ansible.builtin.meta: end_role
+  when: manager_cluster.manager_hosts | length <= 1
+
 - name: Join the other managers
   ansible.builtin.include_tasks: join.yml
-  when: manager_cluster.manager_hosts | length > 1

@@ -21,6 +21,12 @@
       {{ manager_wipe if manager_keep_log | default(false) and manager_cluster.sandbox
          else ([manager_cluster.node_dir] if manager_cluster.sandbox or manager_cluster.wipe else []) }}
 
+- name: Skip the rest if the cluster issued no certificate
+  ansible.builtin.meta: end_role
+  when: >-
+    manager_cluster.client_cert_file | basename != manager_cluster['_issued_name']
+    or manager_cluster.client_cert_file is not file and lookup('warren.load._connection', manager_cluster.generator).shares_kernel
+
 - name: Remove the client certificate that the cluster issued
   warren.load._framed:
     module: ansible.builtin.file
@@ -34,5 +40,3 @@
     - not manager_joined.started | default(false)
     # A manager whose stop failed may still run.
     - ansible_play_hosts_all | map('extract', hostvars, 'manager_stop') | select('defined') | map(attribute='running', default=true) is not any
-    - manager_cluster.client_cert_file | basename == manager_cluster['_issued_name']
-    - manager_cluster.client_cert_file is file or not lookup('warren.load._connection', manager_cluster.generator).shares_kernel

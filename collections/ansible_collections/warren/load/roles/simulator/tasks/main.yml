@@ -1,4 +1,8 @@
 ---
+- name: Skip a host that needs no simulator
+  ansible.builtin.meta: end_role
+  when: not _simulator_wanted | default(true)
+
 - name: Install the {{ simulator_purpose }}
   warren.load._call:
     call: _simulator_archive
