@@ -16,7 +16,7 @@ from ..module_utils.node.state import state_folder
 from ..module_utils.text.masking import Secrets
 from ..plugin_utils.actions.argument_specs import documented_spec
 from ..plugin_utils.actions.controlling import ControllerAction
-from ..plugin_utils.actions.fetching import FileTooLargeError, fetch
+from ..plugin_utils.actions.fetching import Fetcher, FileTooLargeError
 from ..plugin_utils.ansible_glue import ansible_compat, command_line
 from ..plugin_utils.display.columns import Line
 from ..plugin_utils.report import pending_junit, reports
@@ -36,6 +36,7 @@ from ..plugin_utils.run.end.assembly import ReportOptions, assemble, with_failed
 
 # Files whose names end with these suffixes are fetched from the load generator.
 FETCHED_SUFFIXES = ("journal.jsonl", "-samples.csv", "-samples.csv.gz")
+FETCHED_AT_ONCE = 10  # files that one command reads; most runs have no more
 NOT_KEPT = "and was not kept: it remains in the run's folder on its host"
 
 
@@ -131,9 +132,10 @@ class ActionModule(ControllerAction):
             remote_names = str(listing["stdout"]).splitlines()
             # Do not trust the file names that a remote host lists.
             names = [name for name in remote_names if name.endswith(suffixes) and state_folder.NAME.fullmatch(name)]
+            fetch = Fetcher(self, [shell.join_path(work_dir, name) for name in names[:FETCHED_AT_ONCE]])
             for name in names:
                 try:
-                    fetch(self, shell.join_path(work_dir, name), folder / name)
+                    fetch(shell.join_path(work_dir, name), folder / name)
                 except FileTooLargeError as error:
                     errors.append(f"{error}, and was not fetched: it remains on the generator.")
                     warn(errors[-1])

@@ -14,6 +14,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from ...module_utils.generator.engine.status import URGENT
 from ...module_utils.node.system.process_table import can_signal
 from ...module_utils.text import untrusted
 
@@ -23,6 +24,7 @@ if t.TYPE_CHECKING:
 
 POLL = 1.0  # seconds for which a poll waits for the result
 LOOKS, LOCAL_LOOKS = 5, 20  # how often it looks meanwhile, on a host and on this machine
+PATIENCE = 3  # a poll of a host, which is an SSH session, waits this many times as long if the module needs nothing
 MAX_STATUS_BYTES = 65536  # maximum number of bytes to read from status.json
 MARK = "--warren.load--"
 
@@ -39,12 +41,16 @@ class Poll:
     """Whether the engine's process exists, or None if the engine has not reported its pid."""
 
 
-def poll_command(quote: Callable[[str], str], work_dir: str, results_file: str, pid: int | None) -> str:
+def poll_command(
+    quote: Callable[[str], str], work_dir: str, results_file: str, pid: int | None, *, patient: bool = False
+) -> str:
     """Return a shell command that renews the lease and waits. It prints the status, the result and ``pid``'s state."""
     alive_check = f"kill -0 {pid} 2>/dev/null && echo yes || echo no" if pid else "echo unknown"
+    looks, urgent = ". " * LOOKS * (PATIENCE if patient else 1), quote(f"{work_dir}/{URGENT}")
     return (
         f"touch {quote(work_dir + '/lease')} 2>/dev/null; "
-        f"for look in {'. ' * LOOKS}; do test -s {quote(results_file)} || sleep {POLL / LOOKS} 2>/dev/null; done; "
+        f"for look in {looks}; do test -s {quote(results_file)} || test -e {urgent} "
+        f"|| sleep {POLL / LOOKS} 2>/dev/null; done; rm -f {urgent} 2>/dev/null; "
         f"head -c {MAX_STATUS_BYTES} {quote(work_dir + '/status.json')} 2>/dev/null; "
         f"echo; echo {MARK}; head -c {untrusted.MAX_REPLY_BYTES} {quote(results_file)} 2>/dev/null; "
         f"echo; echo {MARK}; {alive_check}"

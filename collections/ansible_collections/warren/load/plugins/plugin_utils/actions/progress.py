@@ -5,7 +5,7 @@
 """Run a module on its host and show its progress live.
 
 Modules cannot print, and ``async`` with ``poll`` reports only that a job is still running. So the module continues in
-the background, and the action plugin polls the engine's ``status.json`` and the job's result about once a second. Each
+the background, and the action plugin polls the engine's ``status.json`` and the job's result every few seconds. Each
 poll also renews a lease. The engine stops when the lease expires, because neither Ctrl-C nor the death of this process
 reaches it. If this process sees ansible-playbook end, it revokes the lease, and the engine stops at its next check.
 """
@@ -50,6 +50,8 @@ class _Job:
         self.stopping_since: float | None = None
         self.pid = pid
         self.text = ""
+        self.is_asking = False
+        """Whether the module waits for the controller to coordinate it with other generators."""
         self._limit = limit
         self._deadline_moves = deadline_moves
         self._done: object = None
@@ -66,6 +68,7 @@ class _Job:
         if self._deadline_moves and (text, done) != (self.text, self._done):
             self._progressed_at = now
         self.text = text
+        self.is_asking = bool(poll.status.get("asks"))
         self._done = done
         if isinstance(engine_pid := poll.status.get("pid"), int):
             self.pid = engine_pid
@@ -251,7 +254,8 @@ class ProgressAction(ReachingAction):
 
     def _poll_host(self, work_dir: str, job: _Job) -> Poll | None:
         """Run the poll command and parse its output. Return None if the host gave no complete answer."""
-        command = poll_command(self._connection._shell.quote, work_dir, job.results_file, job.pid)
+        quote = self._connection._shell.quote
+        command = poll_command(quote, work_dir, job.results_file, job.pid, patient=not job.is_asking)
         try:
             reply = self._low_level_execute_command(command)
         except AnsibleConnectionFailure:

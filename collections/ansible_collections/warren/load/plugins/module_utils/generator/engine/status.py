@@ -28,6 +28,7 @@ if t.TYPE_CHECKING:
 LEASE_AGE = 90.0  # seconds until an unrenewed lease expires; long enough to survive a one-minute laptop sleep
 STATUS_PERIOD = 0.5  # minimum seconds between writes of status.json
 MAX_DEADLINE_FACTOR = 10  # even with extensions, a phase may last at most this many times its original time limit
+URGENT = "urgent"  # a file that ends the controller's poll at once, because the status has a new request
 LEASE_PERIOD = 1.0  # seconds between checks of the lease file
 
 
@@ -59,6 +60,7 @@ class Status:
         self.asks: dict[str, object] = {}  # the engine's pending request to the controller
         self._capture: dict[str, object] = {}  # the engine's latest request for profiles
         self._capture_count = 0
+        self._requests: tuple[dict[str, object], dict[str, object]] = ({}, {})  # as last written
         self._down: list[str] = []
         self._progress = (0, 0, "", "")
         self._pid_start = process_table.start_time(os.getpid())
@@ -95,8 +97,12 @@ class Status:
             **({"capture": self._capture} if self._capture else {}),
             **({"down": self._down} if self._down else {}),
         }
-        with contextlib.suppress(OSError), replacing(self._path) as file:
-            file.write(f"{json.dumps(document)}\n".encode())
+        with contextlib.suppress(OSError):
+            with replacing(self._path) as file:
+                file.write(f"{json.dumps(document)}\n".encode())
+            if self._requests != (self.asks, self._capture):
+                self._path.with_name(URGENT).touch(0o600)
+                self._requests = (self.asks, self._capture)
 
 
 class Lease:

@@ -17,6 +17,7 @@ import pytest
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.template import Templar
 
+from ansible_collections.warren.load.plugins.module_utils.generator.engine.status import Status
 from ansible_collections.warren.load.plugins.plugin_utils.actions import polling, progress, progress_display
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import (
     ProgressAction,
@@ -110,6 +111,18 @@ def test_a_poll_reads_both_files_and_renews_the_lease(tmp_path, poll):
     assert (work / "lease").stat().st_mtime > 1
     result_file.write_text(json.dumps({"changed": True, "text": "--warren.load--\n--warren.load--"}))
     assert poll(str(work), str(result_file), None).result["changed"]
+
+
+@pytest.mark.parametrize(("patient", "asked", "sleeps"), [(False, False, 5), (True, False, 15), (True, True, 0)])
+def test_a_poll_of_a_host_waits_longer_until_the_module_asks_for_something(tmp_path, patient, asked, sleeps):
+    status = Status(tmp_path, "await")
+    status.update(1, 2, "containers", "1 of 2")
+    if asked:
+        status.request_capture("containers", 10)
+    command = poll_command(shlex.quote, str(tmp_path), "/x", None, patient=patient)
+    assert shell(f"sleep() {{ echo >&3; }}; exec 3>&2; {command}")["stderr"] == "\n" * sleeps
+    status.update(2, 2, "containers", "2 of 2", now=True)
+    assert sorted(os.listdir(tmp_path)) == ["lease", "status.json"]
 
 
 @pytest.mark.parametrize("poll", [poll_by_shell, polling.poll_here])
