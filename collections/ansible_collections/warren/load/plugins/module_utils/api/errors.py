@@ -299,12 +299,6 @@ def from_message(text: str) -> WarrenError | None:
     return classify(match[2], match[1]) if match else None
 
 
-def is_from_handler(text: str) -> bool:
-    """Return is_handler_error() for a stored error message."""
-    error = from_message(text)
-    return error is not None and is_handler_error(error)
-
-
 def is_handler_error(error: WarrenError) -> bool:
     """Return whether ``error`` is an INTERNAL, UNAVAILABLE or ABORTED error with which a handler refused a call.
 

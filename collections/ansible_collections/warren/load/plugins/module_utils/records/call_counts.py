@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import typing as t
 from collections.abc import Mapping, Sequence
 
 from .figures import Whole
@@ -35,7 +34,7 @@ class CallCounts(Record):
     failed: Mapping[str, int] = ABSENT
     # Warren's fault: permanent errors, and calls that hung on every retry. Errors that a phase reports are left out.
     refused: Mapping[str, int] = ABSENT
-    from_handler: t.Optional[Mapping[str, int]] = ABSENT  # Warren's fault unless the cluster was disturbed
+    from_handler: Mapping[str, int] = ABSENT  # Warren's fault unless the cluster was disturbed
     timeouts: Sequence[Timeout] = ABSENT  # Warren's fault unless the cluster was overloaded
     hangs: Sequence[Hang] = ABSENT
     wrong: Mapping[str, int] = ABSENT  # the incorrect replies, by what was wrong

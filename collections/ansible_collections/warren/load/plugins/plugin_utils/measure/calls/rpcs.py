@@ -9,12 +9,10 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 
 from ....module_utils.api.call_times import bucket_to_ms
-from ....module_utils.api.errors import is_from_handler
 from ....module_utils.api.schema import METHODS
 from ....module_utils.records.call_counts import CallCounts, Hang, Timeout
 from ....module_utils.records.figures import Figure
 from ....module_utils.records.measurements.calls import RpcRow, RpcTotals, Wait
-from ....module_utils.records.step import StepRecord
 from ....module_utils.stats.quantiles import nearest_rank
 from ....module_utils.stats.summaries import PERCENTILES, has_enough_samples
 
@@ -26,7 +24,7 @@ Table = Mapping[str, CallCounts]  # by RPC
 
 
 def rpc_totals(
-    records: Iterable[StepRecord], hollow: Table, *, faults: bool = False, strict: bool = False, search: bool = False
+    steps: Sequence[Table], hollow: Table, *, faults: bool = False, strict: bool = False, search: bool = False
 ) -> RpcTotals:
     """Return a row for each RPC and caller, and the number of refused calls. It is empty if no call was counted.
 
@@ -36,7 +34,7 @@ def rpc_totals(
     Their timeouts count as refusals too, unless ``faults`` or a capacity ``search`` overloaded the cluster on purpose.
     If all refused calls are timeouts after a wait, ``waited`` has the Unix times between which they waited.
     """
-    callers = {GENERATOR: [record.rpcs for record in records], WORKERS: [hollow]}
+    callers = {GENERATOR: steps, WORKERS: [hollow]}
     rows = [row for caller, tables in callers.items() for row in _rows(caller, tables, strict=strict)]
     for row in rows:
         # In a run without faults, do not count refused creates here, because another objective already covers them.
@@ -73,7 +71,7 @@ def _rows(caller: str, tables: Sequence[Table], *, strict: bool, with_timeouts: 
             continue
         refused = _sum(part.refused for part in parts)
         if strict:
-            refused |= _sum(map(_handler_errors, parts))
+            refused |= _sum(part.from_handler for part in parts)
         if with_timeouts:
             refused |= Counter(call.error for call in _timeouts(tables, method))
         has_p99 = has_enough_samples(answered.total(), PERCENTILES["p99"])
@@ -89,13 +87,6 @@ def _rows(caller: str, tables: Sequence[Table], *, strict: bool, with_timeouts: 
             p99=_quantile(answered, PERCENTILES["p99"]) if has_p99 else None,
             max=_quantile(answered, 1.0),
         )
-
-
-def _handler_errors(counts: CallCounts) -> Mapping[str, int]:
-    if counts.from_handler is not None:
-        return counts.from_handler
-    # The journals and the hollow workers' statistics of earlier releases have only the messages.
-    return {text: times for text, times in counts.failed.items() if is_from_handler(text)}
 
 
 def _quantile(histogram: Counter[str], q: float) -> float | None:

@@ -42,7 +42,7 @@ from ...phases.folding import FoldInput, Observations
 from ...phases.step import StepOutline
 from ...profiles import captured
 from ...results.model import Outcome, PhaseRow
-from . import peaks
+from . import counts_migration, peaks
 
 STAGES_BEFORE_STEPS = ("lock", "bring-up", "preflight", "plan")  # the stages that precede a run's steps, in order
 
@@ -128,7 +128,11 @@ def _measure(run: FoldInput, preflight: PreflightResult, *, is_search: bool) -> 
         cost=_cost(run, preflight) | seen.cost,
         hollow=_without_calls(seen.hollow),
         rpcs=rpcs.rpc_totals(
-            records, seen.hollow.rpcs, faults=bool(seen.fault_target), strict=is_strict, search=is_search
+            [counts_migration.migrate(record.rpcs) for record in records],
+            counts_migration.migrate(seen.hollow.rpcs),
+            faults=bool(seen.fault_target),
+            strict=is_strict,
+            search=is_search,
         ),
         invariants=invariants.invariant_metrics(records, measurements),
         agreement=agreement.agreement_metrics(records, preflight.managers),

@@ -89,7 +89,7 @@ def test_a_refused_connection_has_a_short_message(target, address):
 def test_texts_about_the_leadership_keep_their_meaning_under_any_code(code, text, kind):
     error = errors.classify(code, text, "CreateService")
     assert (error.__class__, error.code) == (kind, code)
-    assert not errors.is_from_handler(str(error))
+    assert not errors.is_handler_error(error)
 
 
 @pytest.mark.parametrize(

@@ -67,7 +67,7 @@ def clean_up(tmp_path, monkeypatch):
             assert not calls.counts().get("CreateService", {}).get("answered")
             found["rpcs"] = calls.counts()
             record = load(StepRecord, {"measurements": found, "rpcs": found["rpcs"]})
-            found["refused"] = rpc_totals([record], {})["refused"]["value"]
+            found["refused"] = rpc_totals([record.rpcs], {})["refused"]["value"]
             found["defect"] = observe(Measurements(defect_signs=signs([record])), {}, [])["lost-updates"]
             return found, reporter.problems
 

@@ -142,7 +142,7 @@ def refused(fails, error=DeadlineExceeded):
     with call_times.recording() as calls:
         leader.check()
     record = load(StepRecord, {"rpcs": calls.counts()})
-    return {row["method"] for row in rpcs.rpc_totals([record], {})["rows"] if row["refused"]}
+    return {row["method"] for row in rpcs.rpc_totals([record.rpcs], {})["rows"] if row["refused"]}
 
 
 @pytest.mark.parametrize("calls", [2, 3, 100])
