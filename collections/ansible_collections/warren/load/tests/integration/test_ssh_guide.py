@@ -4,7 +4,7 @@
 """Runs the ops guide's recipe for SSH hosts with the real Warren, and the command that its plan offers.
 
 The commands are the guide's. The inventory has the test's addresses, login and files, and a small load whose timings
-are not judged. The hosts have no systemd, so the test starts containerd.
+are not judged. The hosts have no systemd, so the test starts containerd, unless the build embeds it.
 """
 
 from __future__ import annotations
@@ -24,6 +24,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from ansible_collections.warren.load.plugins.module_utils.node.processes import embedded
 from ansible_collections.warren.load.tests.support import container_worlds, documented
 from ansible_collections.warren.load.tests.support.plays import eventually
 from ansible_collections.warren.load.tests.support.ssh_hosts import USER, SshHosts, made
@@ -75,14 +76,19 @@ def write_inventory(hosts: SshHosts, ssh_options: str = "") -> Path:
     return folder
 
 
+def start_containerd(hosts: SshHosts) -> None:
+    if not embedded.version_in(WARREN):
+        for name in WORKERS:
+            container_worlds.start_containerd(hosts, name)
+
+
 def recipe(inventory: Path) -> list[str]:
     return [line.replace("inventories/lab", str(inventory)) for line in documented.code_lines(GUIDE)]
 
 
 def test_the_recipe_passes_and_the_offered_command_loads_every_worker(tmp_path: Path) -> None:
     with made(tmp_path, {"manager-1": "managers"} | dict.fromkeys(WORKERS, "workers")) as hosts:
-        for name in WORKERS:
-            container_worlds.start_containerd(hosts, name)
+        start_containerd(hosts)
         up, load, down = recipe(write_inventory(hosts))
 
         def output_of(line: str) -> str:
@@ -139,8 +145,7 @@ def intruding(hosts: SshHosts) -> Iterator[None]:
 
 def test_no_stranger_gets_in_after_a_flush_or_without_the_holder(tmp_path: Path) -> None:
     with made(tmp_path, {"manager-1": "managers"} | dict.fromkeys(WORKERS, "workers")) as hosts, intruding(hosts):
-        for name in WORKERS:
-            container_worlds.start_containerd(hosts, name)
+        start_containerd(hosts)
         up, load, down = recipe(write_inventory(hosts))
         assert hosts.paste(up).returncode == 0
         for number, damage in enumerate(("nft flush ruleset", "pkill -KILL -x nft")):
@@ -162,8 +167,7 @@ def test_the_recipe_passes_behind_a_bastion_and_beside_the_users_rules(tmp_path:
     groups = {"manager-1": "managers"} | dict.fromkeys(WORKERS, "workers") | {"bastion": "others"}
     with made(tmp_path, groups) as hosts, intruding(hosts):
         address = {name: host.address for name, host in hosts.there().hosts.items()}
-        for name in WORKERS:
-            container_worlds.start_containerd(hosts, name)
+        start_containerd(hosts)
         assert hosts.run("bastion", GATEWAY) == ""
         # The packets of a namespace host pass no router, unlike those of a user's host.
         assert hosts.run("manager-1", f"ip route add {address['bastion']} dev eth0") == ""
