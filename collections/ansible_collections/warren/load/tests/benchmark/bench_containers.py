@@ -27,7 +27,7 @@ from ansible_collections.warren.load.tests.support import container_worlds
 from ansible_collections.warren.load.tests.support.netns import Hosts, usable
 
 WATCH, MEMORY, REMOVAL = "CPU of the watch (s)", "memory of its ctr (MB)", "CPU of the removal (s)"
-LIMITS = {WATCH: 1.4, MEMORY: 1.2, REMOVAL: 1.2}
+LIMITS = {WATCH: 1.1, MEMORY: 1.1, REMOVAL: 1.1}
 CONTAINERS = 150
 WATCHED = 20.0  # seconds
 IMAGE = "docker.io/library/busybox:latest"

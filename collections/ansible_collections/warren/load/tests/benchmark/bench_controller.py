@@ -23,7 +23,7 @@ from ansible_collections.warren.load.tests.benchmark.playbooks import ROOT, play
 from ansible_collections.warren.load.tests.benchmark.releases import Figures, compare
 
 CPU = "controller CPU while it waits (% of a core)"
-LIMITS = {CPU: 1.3}
+LIMITS = {CPU: 1.1}
 RATE = 5.0  # calls a second
 SECONDS = 40.0
 MARGIN = 5.0  # seconds left out at both ends of the phase

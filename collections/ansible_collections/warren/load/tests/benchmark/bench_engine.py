@@ -32,7 +32,7 @@ from ansible_collections.warren.load.tests.benchmark.releases import Figures, co
 from ansible_collections.warren.load.tests.support.worlds import World, real
 
 CPU, LAG = "CPU per call (µs)", "send lag p50 (µs)"
-LIMITS = {CPU: 1.25, LAG: 1.3}
+LIMITS = {CPU: 1.1, LAG: 1.1}
 METHOD, CALLS, OUTSTANDING = "ListNodes", 30_000, 32
 LAG_RATE, LAG_CALLS = 200.0, 600
 ROUNDS = 5

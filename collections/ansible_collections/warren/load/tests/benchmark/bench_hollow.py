@@ -20,7 +20,7 @@ from ansible_collections.warren.load.tests.support.worlds import World, real, si
 
 CPU, MEMORY = "CPU per call (µs)", "memory (MB)"
 MANAGER = "calls per CPU second of the manager"  # it rises if the workers have become kinder to the manager
-LIMITS = {CPU: 1.15, MEMORY: 1.05, MANAGER: 1.15}
+LIMITS = {CPU: 1.1, MEMORY: 1.05, MANAGER: 1.1}
 WORKERS = 100
 SETTLE, SECONDS = 6.0, 20.0  # after SETTLE, every timer has fired at least once
 

@@ -37,7 +37,7 @@ from ansible_collections.warren.load.tests.support.objectives import built_in_ob
 
 MADE, SIZE, DRAWN = "CPU of all reports (s)", "size of report.html (MB)", "time until it is drawn (s)"
 HISTORY = "CPU of history.yml (s)"
-LIMITS = {MADE: 1.1, SIZE: 1.05, DRAWN: 1.2, HISTORY: 1.1}
+LIMITS = {MADE: 1.1, SIZE: 1.05, DRAWN: 1.1, HISTORY: 1.1}
 COLLECTION = Path(__file__).parents[2]
 FIXTURE = COLLECTION / "tests/unit/plugins/plugin_utils/fixtures/measurements-large-failed.json"
 MARKS = ["simulator", "hollow", "shared-host"]

@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What whole playbooks cost beside the release, on Warren v1.6.0. Needs root, Linux and WARREN_BINARY.
 
-The sides take turns, because a scorecard needs the whole machine. The arguments choose among `small`, `scorecard`,
-`hosts` and `massive`. By default the last is left out, as it takes more than half an hour.
+The sides take turns, because a scorecard needs the whole machine. The arguments choose among `short`, `small`,
+`scorecard`, `hosts` and `massive`.
 """
 
 from __future__ import annotations
@@ -18,11 +18,11 @@ import sys
 import tempfile
 import time
 import typing as t
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from pathlib import Path
 
 from ansible_collections.warren.load.tests.benchmark.cpu_meter import CpuMeter
-from ansible_collections.warren.load.tests.benchmark.goals import NOT_AT_HAND
+from ansible_collections.warren.load.tests.benchmark.goals import NOT_AT_HAND, Limit
 from ansible_collections.warren.load.tests.benchmark.playbooks import SHORT_RUN, machine
 from ansible_collections.warren.load.tests.benchmark.releases import (
     RELEASE,
@@ -37,23 +37,22 @@ from ansible_collections.warren.load.tests.support.netns import usable
 SCORECARD_CPU, SCORECARD_TIME = "CPU of qualify (s)", "duration of qualify (s)"
 SMALL_TIME, OUTSIDE_STEPS = "duration of load-small (s)", "load-small outside its steps (s)"
 MASSIVE_TIME = "duration of load-massive (s)"
-HOST_COUNTS = (5, 25)
-LIMITS = {
-    SMALL_TIME: 1.0,
-    OUTSIDE_STEPS: 0.9,
-    SCORECARD_CPU: 1.0,
-    SCORECARD_TIME: 1.05,
-    "CPU of load-small on 5 hosts (s)": 0.95,
-    "CPU of load-small on 25 hosts (s)": 1.1,
-    "CPU of cleanup on 5 hosts (s)": 0.65,
-    "CPU of cleanup on 25 hosts (s)": 0.6,
-    "CPU of cluster-down on 5 hosts (s)": 0.65,
-    "CPU of cluster-down on 25 hosts (s)": 0.6,
-    MASSIVE_TIME: 1.4,
+HOST_COUNTS, ON_HOSTS = (5, 25), ("load-small", "cleanup", "cluster-down")
+SHORT_CPU = "CPU of a short load test (s)"
+LIMITS: dict[str, float | Limit] = {
+    SHORT_CPU: Limit(0.9, goal=0.9),
+    SMALL_TIME: 1.05,
+    OUTSIDE_STEPS: 1.1,
+    SCORECARD_CPU: 1.1,
+    SCORECARD_TIME: Limit(1.0, goal=0.85),
+    **{f"CPU of {name} on {count} hosts (s)": 1.1 for name in ON_HOSTS for count in HOST_COUNTS},
+    MASSIVE_TIME: Limit(0.5, goal=0.5),
 }
 ROUNDS = {"small": 3}  # the cleanup waits for Warren's timers, so single runs differ by 5 s
 STEPS = ("create", "await", "latency")
 HOT_FUNCTION = "ListContainers"
+SLOW_CALL = re.compile(r"^! .* took \d.*", re.MULTILINE)
+PARTS = ("short", "small", "scorecard", "hosts", "massive")
 
 
 class Cost(t.NamedTuple):
@@ -68,7 +67,7 @@ class Side:
         self._build = {"warren_load_binary": os.environ["WARREN_BINARY"]}
         self._in_sandbox = self._build | {"warren_load_state_dir": str(folder / "state")}
 
-    def play(self, name: str, *options: str, exit_code: int = 0, **settings: object) -> Cost:
+    def play(self, name: str, *options: str, exit_codes: Container[int] = (0,), **settings: object) -> Cost:
         command = [sys.executable, "-m", "ansible", "playbook", *options, f"playbooks/{name}.yml"]
         environment = plain_environment() | {
             "WARREN_LOAD_NETNS_DIRECTORY": str(self._folder / "hosts"),
@@ -85,13 +84,17 @@ class Side:
             text=True,
             check=False,
         )
-        if done.returncode != exit_code:
+        if done.returncode not in exit_codes:
             sys.exit(f"{name} ended with {done.returncode} in the {self._tree.name}:\n{done.stdout[-3000:]}")
         return Cost(time.monotonic() - began, self._meter.seconds() - cpu_before, done.stdout)
 
     def warm_up(self) -> None:
         """Have Python compile what it keeps, as it has for users."""
         self.play("load-small", "--check", **self._in_sandbox)
+
+    def short(self) -> Figures:
+        self.play("load-small", **self._in_sandbox, **SHORT_RUN)  # users keep their state folder
+        return {SHORT_CPU: self.play("load-small", **self._in_sandbox, **SHORT_RUN).cpu}
 
     def small(self) -> Figures:
         small = self.play("load-small", **self._in_sandbox)
@@ -100,7 +103,11 @@ class Side:
         return {SMALL_TIME: small.seconds, OUTSIDE_STEPS: small.seconds - in_steps}
 
     def scorecard(self) -> Figures:
-        scorecard = self.play("qualify", **self._in_sandbox)
+        is_ours = self._tree.name == "checkout"
+        # The release's scorecard is `invalid` on a busy machine, but has still run all its parts.
+        scorecard = self.play("qualify", exit_codes=(0,) if is_ours else (0, 2), **self._in_sandbox)
+        if is_ours and (warning := SLOW_CALL.search(scorecard.output)):
+            sys.exit(f"The scorecard warns of a slow call: {warning[0]}")
         return {SCORECARD_TIME: scorecard.seconds, SCORECARD_CPU: scorecard.cpu}
 
     def hosts(self) -> Figures:
@@ -121,8 +128,10 @@ class Side:
         return figures
 
     def massive(self) -> Figures:
-        run = self.play("load-massive", exit_code=2, **self._in_sandbox)
-        if not re.search(rf"is\s+spent\s+in\s+\S*{HOT_FUNCTION}", run.output):
+        run = self.play("load-massive", exit_codes=(2,), **self._in_sandbox)
+        sites = json.loads((self._tree / "results/latest/results.json").read_bytes())["measurements"]["sites"]
+        hottest = max((site for site in sites if site["kind"] == "cpu"), key=lambda site: site["share"])
+        if not hottest["function"].endswith(HOT_FUNCTION):
             sys.exit(f"load-massive does not name {HOT_FUNCTION} in the {self._tree.name}:\n{run.output[-3000:]}")
         return {MASSIVE_TIME: run.seconds}
 
@@ -152,8 +161,8 @@ def _side(tree: Path, meter: CpuMeter) -> Iterator[Side]:
 
 def _measure(part: str, tree: Path, meter: CpuMeter) -> Figures:
     with _side(tree, meter) as side:
-        return {"small": side.small, "scorecard": side.scorecard, "hosts": side.hosts, "massive": side.massive}[part]()
+        return getattr(side, part)()
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1:] or ["small", "scorecard", "hosts"]))
+    sys.exit(main(sys.argv[1:] or list(PARTS)))

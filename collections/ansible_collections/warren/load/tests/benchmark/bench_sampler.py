@@ -18,7 +18,7 @@ from ansible_collections.warren.load.tests.benchmark.releases import Figures, co
 from ansible_collections.warren.load.tests.support.worlds import World, simulator
 
 CPU, MEMORY = "CPU (% of a core)", "memory (MB)"
-LIMITS = {CPU: 1.3, MEMORY: 1.1}
+LIMITS = {CPU: 1.1, MEMORY: 1.1}
 SECONDS = 60.0  # its CPU time is counted in ticks of 10 ms, and is about 5 ms a second
 
 

@@ -17,16 +17,19 @@ from pathlib import Path
 PERF_EVENT_OPEN = {"x86_64": 298, "aarch64": 241}
 # A perf_event_attr of the first version: the software counter task-clock, which all descendants inherit.
 TASK_CLOCK = struct.pack("IIQQQQQ16x", 1, 64, 1, 0, 0, 0, 0b10)
-MARKER = "WARREN_LOAD_BENCHMARK_METER"
 WARRENS = ("warren", "containerd")  # how the names of its programs begin
 INTERVAL = 0.5
+PROC = Path("/proc")
 
 
 class CpuMeter:
-    """Counts the processes that start after it. Warren's are sampled, so their last half second counts as ours."""
+    """Counts the processes that start after it. Warren's are sampled, so their last half second counts as ours.
+
+    No other Warren may start on the machine meanwhile, because its time would be subtracted too.
+    """
 
     def __init__(self) -> None:
-        os.environ[MARKER] = str(os.getpid())
+        self._earlier = set(PROC.glob("[0-9]*"))
         self._warrens: dict[Path, float] = {}
         threading.Thread(target=self._sample, daemon=True).start()  # before the counter, which leaves it out
         syscall = ctypes.CDLL(None, use_errno=True).syscall
@@ -46,11 +49,10 @@ class CpuMeter:
             time.sleep(INTERVAL)
 
     def _read_warrens(self) -> None:
-        marker = f"{MARKER}={os.getpid()}\0".encode()
-        for process in Path("/proc").glob("[0-9]*"):
+        for process in set(PROC.glob("[0-9]*")) - self._earlier:
             with contextlib.suppress(OSError):
                 name, _bracket, fields = (
                     (process / "stat").read_text(errors="replace").partition("(")[2].rpartition(")")
                 )
-                if name.startswith(WARRENS) and marker in (process / "environ").read_bytes():
+                if name.startswith(WARRENS):
                     self._warrens[process] = sum(map(int, fields.split()[11:13])) / os.sysconf("SC_CLK_TCK")

@@ -23,13 +23,13 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from ansible_collections.warren.load.tests.benchmark.goals import NOT_AT_HAND, holds
+from ansible_collections.warren.load.tests.benchmark.goals import NOT_AT_HAND, Limit, holds
 from ansible_collections.warren.load.tests.benchmark.playbooks import ROOT, SIDE_VARIABLE, machine
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence
 
-RELEASE = "55f977f3"  # the limits of the benchmarks are ratios to this commit
+RELEASE = "02404212"  # the limits of the benchmarks are ratios to this commit
 PARTS = ("ansible.cfg", "collections", "inventories", "playbooks", "plugins")
 TESTS = "collections/ansible_collections/warren/load/tests"
 OUTPUT_VARIABLE = "WARREN_LOAD_BENCHMARK_OUTPUT"  # the file to which a side writes its figures
@@ -86,7 +86,7 @@ def plain_environment() -> dict[str, str]:
     return {name: value for name, value in os.environ.items() if name not in unset}
 
 
-def judge(before: Figures, after: Figures, limits: Mapping[str, float], release: str) -> bool:
+def judge(before: Figures, after: Figures, limits: Mapping[str, float | Limit], release: str) -> bool:
     """Print each figure of the release and of the checkout, and return whether all ratios are within their limits."""
     held = [
         holds(f"{name}, {after[name]:.3g} against {before[name]:.3g} at {release}", after[name] / before[name], limit)

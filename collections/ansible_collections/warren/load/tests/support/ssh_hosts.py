@@ -69,6 +69,7 @@ def sshd_command(
         "HostKey": host_key,
         "AuthorizedKeysFile": authorized_keys,
         "PidFile": "none",
+        "LogLevel": "VERBOSE",  # names each session
         "StrictModes": "no",
         "UsePAM": "no",
         "PasswordAuthentication": "no",
