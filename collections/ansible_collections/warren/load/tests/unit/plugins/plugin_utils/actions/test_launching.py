@@ -15,6 +15,8 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.warren.load.plugins.modules import _generator
+from ansible_collections.warren.load.plugins.plugin_utils.actions import routes
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import code_trees
 from ansible_collections.warren.load.tests.unit.test_imports import PACKAGES, PLUGINS, import_graph
 
@@ -114,3 +116,7 @@ def test_a_nodes_tree_is_smaller_than_the_modules_that_a_worker_would_get_in_one
 def test_ansible_packs_every_call_with_the_module_for_nodes():
     calls = {file.stem for file in COLLECTION.glob("plugins/module_utils/node/calls/*_call.py")}
     assert set(re.findall(r"(\w+_call),", (COLLECTION / "plugins/modules/_node.py").read_text())) == calls
+
+
+def test_every_call_of_the_generators_module_is_routed_to_it():
+    assert set(routes.ON_GENERATORS) == set(_generator.CALLS)
