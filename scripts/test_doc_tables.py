@@ -97,9 +97,9 @@ def test_every_objective_is_listed_once_with_its_limits_or_its_meaning() -> None
 @pytest.mark.parametrize(
     ("page", "outputs"),
     [
-        (README, ["scorecards/defaults", "runs/slow-scheduler"]),
+        (README, ["scorecards/release", "runs/slow-scheduler"]),
         (COLLECTION / "docs/verdicts.md", ["runs/passing", "runs/workers-stay-unused"]),
-        (COLLECTION / "docs/qualify.md", ["scorecards/with-hybrid"]),
+        (COLLECTION / "docs/qualify.md", ["scorecards/release"]),
     ],
 )
 def test_sample_output_is_what_a_run_prints(page: Path, outputs: list[str]) -> None:

@@ -4,7 +4,7 @@
 """Stored runs of qualify.yml, which a test can change before it reads their scorecard.
 
 `green` is of Warren v1.6.0. `with-worker` also has the part `worker`, and `with-hybrid` that and the part `hybrid`.
-`defaults` is the README's: v1.6.0, tested by warren.load 0.11.0 with no setting.
+`defaults` is of v1.6.0, tested by warren.load 0.11.0 with no setting. `release`, the README's, embeds containerd.
 `red` is of a build that notices neither dead containers nor dead nodes, and never syncs.
 """
 

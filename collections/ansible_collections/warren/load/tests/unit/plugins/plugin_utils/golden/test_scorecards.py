@@ -43,7 +43,7 @@ def green(stored):
     return stored("green")
 
 
-@pytest.mark.parametrize("name", ["green", "red", "with-worker", "with-hybrid", "defaults"])
+@pytest.mark.parametrize("name", ["green", "red", "with-worker", "with-hybrid", "defaults", "release"])
 def test_summary(name, stored):
     found = stored(name)
     text = render(scorecard.lines(found.card(), f"results/{found.series.id}/report.html")) + "\n"
