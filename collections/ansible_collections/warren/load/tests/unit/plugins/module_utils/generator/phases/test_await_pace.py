@@ -68,9 +68,12 @@ SLOW = {
 }
 
 
-@pytest.mark.parametrize("state", HEALTHY.values(), ids=HEALTHY)
-def test_a_wait_that_ends_in_time_is_left_alone(monkeypatch, state):
-    wait = Wait(monkeypatch, state, limits={"scheduler-latency": 300.0})
+@pytest.mark.parametrize(
+    ("name", "limit"),
+    [("one pass", 10.0), ("slow but steady", 300.0), ("a long pull", 10.0), ("one worker pulls longer", 10.0)],
+)
+def test_a_wait_that_ends_in_time_is_left_alone(monkeypatch, name, limit):
+    wait = Wait(monkeypatch, HEALTHY[name], limits={"scheduler-latency": limit})
     assert (wait.reason, wait.captures) == (None, [])
     assert wait.now < 300
 
@@ -108,7 +111,7 @@ def test_a_wait_that_has_missed_its_limit_ends_soon_after_its_profile(monkeypatc
 @pytest.mark.parametrize("objective", ["schedule-p95", "scheduler-latency"])
 def test_a_scheduler_is_profiled_once_it_has_missed_its_limit(monkeypatch, objective):
     wait = Wait(monkeypatch, HEALTHY["slow but steady"], limits={objective: 10.0})
-    assert wait.captures == [10, 55, 100]
+    assert (wait.reason, wait.captures) == (None, [10, 55, 100])
 
 
 @pytest.mark.parametrize(("limits", "ends"), [(None, 24), ({}, 22)])
