@@ -12,6 +12,7 @@ import signal
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.api import features
 from ansible_collections.warren.load.plugins.module_utils.node.inspection import programs
 from ansible_collections.warren.load.plugins.module_utils.node.rounds import namespaces
 from ansible_collections.warren.load.plugins.plugin_utils.plan.scenario_files import REPRODUCERS
@@ -164,3 +165,19 @@ def test_a_real_hybrid_node_runs_containers_and_leaves_nothing(place, tmp_path):
     summary, rows = scorecard(place)
     assert (rows, networks.exists()) == ({"hybrid": "passed"}, False)
     assert summary["rows"][0]["measured"].startswith("started 9, stopped 3")
+
+
+@pytest.mark.long
+@pytest.mark.skipif(not WARREN, reason="WARREN_BINARY does not name a real Warren")
+def test_each_feature_of_a_real_node_is_tried_and_nothing_is_left(place, tmp_path):
+    if obstacle := sandbox_network.machine_obstacle():
+        pytest.skip(f"real containers need {obstacle.need}")
+    if not programs.has_flag(WARREN, programs.MANAGER_ONLY):
+        pytest.skip("WARREN_BINARY has no hybrid mode")
+    networks = tmp_path / "networks"
+    play = place.start("qualify", part="features", warren_load_binary=WARREN, warren_load_netns_directory=str(networks))
+    assert play.wait(within=900) == 0, play.output
+    place.wait_until_gone()
+    rows = scorecard(place)[1]
+    assert (list(rows), networks.exists()) == (list(features.FEATURES), False)
+    assert set(rows.values()) <= {"passed", "known defect"}

@@ -16,6 +16,7 @@ UNSTARTABLE = {
     CREATION: "127.0.0.1:5000/wl-unstartable/unknown-user:latest",
     START: "127.0.0.1:5000/wl-unstartable/missing-command:latest",
 }
+MISSING = "127.0.0.1:5000/wl-unstartable/missing:latest"  # that registry serves its image under any other name
 
 
 def image_name_error(image: str, setting: str = "warren_load_image") -> str:

@@ -21,7 +21,7 @@ SEEN: t.Final = "seen"
 ABSENT: t.Final = "absent"
 NOT_TESTED: t.Final = "not tested"
 # What a reproducer can need, besides the workers, managers and faults that its scenario names.
-Need = t.Literal["sandbox", "tls", "idle machine"]
+Need = t.Literal["sandbox", "tls", "idle machine", "hybrid node"]
 
 
 class Defect(t.NamedTuple):
@@ -50,6 +50,14 @@ class Defect(t.NamedTuple):
     def is_decided_by(self, reproduces: str) -> bool:
         """Return whether a run can rule the defect out, given the id of the defect that it reproduces, or ""."""
         return self.needs_no_reproducer or reproduces == self.id
+
+    @property
+    def title(self) -> str:
+        return TITLES[self.id]
+
+    @property
+    def heading(self) -> str:
+        return f"{self.title} ({self.id})"
 
     @property
     def reference(self) -> str:
@@ -195,9 +203,70 @@ FAILOVER = Defect(
     needs=("idle machine",),
 )
 
+
+def _of_feature(name: str, symptom: str, section: str) -> Defect:
+    return Defect(name, symptom, section, needs_no_reproducer=True, needs=("hybrid node",), covered_by=("features",))
+
+
+PORTS = _of_feature("ports", "a published port does not lead to its container", "traffic")
+INGRESS = _of_feature("ingress", "the proxy does not lead to a service's containers", "traffic")
+DNS = _of_feature("dns", "a service's name does not lead to its containers", "traffic")
+LIMITS = _of_feature("limits", "containers lack their CPU and memory limits", "ignored-settings")
+VOLUMES = _of_feature("volumes", "containers lack their volumes", "ignored-settings")
+HEALTH_CHECKS = _of_feature("health-checks", "health checks are not applied", "ignored-settings")
+RESTART_POLICIES = _of_feature("restart-policies", "restart policies are not obeyed", "ignored-settings")
+FAILED_UPDATE = _of_feature("failed-update", "an update to a missing image stops the old replicas", "failed-updates")
+BLUE_GREEN = _of_feature("blue-green", "a blue-green update crashes or cannot be rolled back", "blue-green-updates")
+DROPPED_FIELDS = _of_feature(
+    "dropped-fields", "a volume's labels and a service's stop timeout are not stored", "dropped-fields"
+)
+DELETE_BY_NAME = _of_feature("delete-by-name", "the command line deletes no secret or volume", "deletes-by-name")
+
+# What each defect means to an operator, the worst first. A title and its id fit on one line.
+TITLES = {
+    "manager-restart": "A reboot or an upgrade loses all data",
+    "ports": "No request reaches a published port",
+    "blue-green": "A blue-green update kills the manager",
+    "failed-update": "An update to a missing image stops the service",
+    "ingress": "The HTTP proxy reaches no container",
+    "dns": "Containers cannot find each other by name",
+    "volumes": "Volumes are not mounted",
+    "commands": "Containers lack their command and environment",
+    "manager-join": "A cluster cannot have a second manager",
+    "failover": "Workers do not follow a new leader",
+    "manager-outage": "A manager's outage restarts all containers",
+    "register-crash": "One bad registration crashes the manager",
+    "data-folder": "No container starts with the default data folder",
+    "rolling-update": "Rolling updates take services down",
+    "orphans": "Deleted services keep running",
+    "limits": "CPU and memory limits do nothing",
+    "health-checks": "Health checks do nothing",
+    "lost-updates": "Simultaneous updates undo each other",
+    "placement": "All services land on one worker",
+    "removed-nodes": "A removed node's containers are not replaced",
+    "reply-size": "A worker with many containers stops taking orders",
+    "restart-policies": "Restart policies are ignored",
+    "delete-by-name": "The command line deletes no secret or volume",
+    "heartbeats": "Heartbeats overload a large cluster",
+    "container-scans": "The manager slows down as containers are added",
+    "early-stops": "A container stopped during its start keeps running",
+    "back-off": "A crashing container is restarted without a pause",
+    "reconnect": "Workers are slow to reconnect",
+    "start-panic": "The first manager sometimes crashes at start-up",
+    "forgotten-containers": "Ended containers pile up on workers",
+    "image-pulls": "Each container pulls its image again",
+    "records": "Deleted services leave their records",
+    "stop-reports": "Stopped containers stay listed as running",
+    "revived-records": "Deleted container records come back",
+    "dropped-fields": "Volume labels and stop timeouts are not stored",
+}
 DEFECTS = {defect.id: defect for defect in list(globals().values()) if isinstance(defect, Defect)}
 OF_THE_SIMULATOR = tuple(name for name, defect in DEFECTS.items() if defect.switch == "simulator")
 OF_HOLLOW_WORKERS = tuple(name for name, defect in DEFECTS.items() if defect.switch == "hollow")
+
+
+def worst_first(ids: t.Collection[str]) -> list[Defect]:
+    return [DEFECTS[name] for name in TITLES if name in ids]
 
 
 def hollow_repairs(repairs: t.Sequence[str], fixed: t.Sequence[str]) -> list[str]:

@@ -24,6 +24,7 @@ from .model import Judgement, as_dict
 FAMILIES = (
     *("crash", "writes", "replies", "refusals", "failover", "calls", "reads", "creates", "workers", "containers"),
     *("rollout", "memory", "leaks", "capacity", "cleanup", "placement", "cpu", "raft", "reconciler", "stop"),
+    "features",
 )
 # The family of the objectives that a phase misses if it cannot finish its work.
 PHASE_FAMILIES = {
@@ -35,6 +36,7 @@ PHASE_FAMILIES = {
     "kill_containers": "containers",
     "unstartable": "containers",
     "worker_trial": "containers",
+    "features": "features",
     "probe": "failover",
     "recovery": "workers",
     "cleanup": "cleanup",

@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 
 ON_GENERATORS = (
-    *("_bare_nodes", "_delete", "_provoke", "_replacements", "_share", "_unstartable", "_worker_trial"),
+    *("_bare_nodes", "_delete", "_features", "_provoke", "_replacements", "_share", "_unstartable", "_worker_trial"),
     *("_admit", "_edits", "_join_token", "_joined", "_remove_nodes", "_victims", "_resume", "_round"),
 )
 _STARTERS = ("_monitor", "_process", "_program", "_python_libraries", "_simulator_archive", "profile", "sampler")

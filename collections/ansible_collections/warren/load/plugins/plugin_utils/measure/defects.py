@@ -13,7 +13,7 @@ from ...module_utils.records.measurements.checks import Commands, DefectSigns, R
 from ...module_utils.records.measurements.defects import DefectRow, DefectState
 from ...module_utils.records.step import StepRecord
 from .calls.final_checks import checks_in
-from .sightings import managers, records, scheduling, workers, writes
+from .sightings import features, managers, records, scheduling, workers, writes
 from .sightings.evidence import MeasuredRun, Sighting
 
 if t.TYPE_CHECKING:
@@ -23,7 +23,7 @@ if t.TYPE_CHECKING:
     from ...module_utils.records.measurements.tree import Measurements
     from ..results.model import Environment
 
-RULES = managers.RULES | records.RULES | scheduling.RULES | workers.RULES | writes.RULES
+RULES = features.RULES | managers.RULES | records.RULES | scheduling.RULES | workers.RULES | writes.RULES
 _VERDICTS: dict[DefectState, tuple[Verdict, str | None]] = {
     SEEN: ("fail", "missed"),
     ABSENT: ("pass", "target"),

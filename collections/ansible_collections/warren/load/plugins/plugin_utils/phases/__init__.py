@@ -17,6 +17,7 @@ from .capacity import Capacity
 from .create import Create
 from .delete import Delete
 from .faults import Faults
+from .features import Features
 from .footprint import FootprintPhase
 from .hold import Hold
 from .kill_containers import KillContainers
@@ -66,6 +67,7 @@ PHASES: dict[str, Phase] = {
         KillContainers(),
         Unstartable(),
         WorkerTrial(),
+        Features(),
         Provoke(),
         Hold(),
         Settle(),

@@ -30,15 +30,7 @@ class WorkerTrial(Phase[WorkerTrialResult]):
     resume = "never"
 
     def arguments(self, options: StepOptions) -> Arguments:
-        processes = (process for sampler in options["samplers"] for process in sampler["processes"])
-        worker = next(process for process in processes if process["kind"] == "worker")
-        return {
-            "defect": _defect(options),
-            "image": options["images"][0],
-            "pid_file": worker["pid_file"],
-            "log_file": worker["log_file"],
-            "containerd_config": str(Path(COLLECTION, "roles/containerd/files/containerd.toml")),
-        }
+        return node_arguments(options, "worker") | {"defect": _defect(options)}
 
     def deadline(self, options: StepOptions) -> float:
         return trial.DEADLINE
@@ -60,3 +52,15 @@ class WorkerTrial(Phase[WorkerTrialResult]):
 
 def _defect(options: StepOptions) -> str:
     return Path(options["scenario_file"]).stem
+
+
+def node_arguments(options: StepOptions, kind: str) -> Arguments:
+    """Return what a trial on the host of the sandbox's first node of this kind needs."""
+    processes = (process for sampler in options["samplers"] for process in sampler["processes"])
+    node = next(process for process in processes if process["kind"] == kind)
+    return {
+        "image": options["images"][0],
+        "pid_file": node["pid_file"],
+        "log_file": node["log_file"],
+        "containerd_config": str(Path(COLLECTION, "roles/containerd/files/containerd.toml")),
+    }

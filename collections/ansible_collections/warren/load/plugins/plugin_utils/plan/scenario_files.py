@@ -13,6 +13,7 @@ from collections import Counter
 from collections.abc import Callable, Collection, Iterator
 from pathlib import Path
 
+from ...module_utils.api import features
 from ...module_utils.judge.rows import SCENARIOS
 from ...module_utils.text import untrusted
 from ...module_utils.text.spelling import correction
@@ -25,7 +26,6 @@ BUILT_IN = Path(COLLECTION, "roles/load/files/scenarios")
 # Only the scenarios in these two folders may use private keys and phases.
 PARTS = Path(COLLECTION, "roles/load/files/qualify")
 REPRODUCERS = Path(COLLECTION, "roles/load/files/defects")  # these may also set up their cluster
-HYBRID_PART = PARTS / "hybrid.yml"  # the sandbox of this scenario is one hybrid node
 DEFAULT = "load"
 ROUNDS = "rounds"  # `repeat: rounds` in a scenario file means "repeat warren_load_rounds times"
 KEYS = ("name", "description", "judge_as", "settings", "steps", "objectives")
@@ -127,6 +127,11 @@ def reproducer(defect: str) -> Scenario | None:
 def defect_of(path: str) -> str:
     """Return the id of the known defect whose reproducer is at ``path``, or ""."""
     return Path(path).stem if Path(path).parent == REPRODUCERS else ""
+
+
+def has_hybrid_node(path: str) -> bool:
+    """Return whether the sandbox of the scenario at ``path`` is one hybrid node."""
+    return Path(path) in (PARTS / "hybrid.yml", PARTS / "features.yml") or defect_of(path) in features.OF_DEFECT
 
 
 def load(path: str, read_text: Callable[[str], str]) -> Scenario:

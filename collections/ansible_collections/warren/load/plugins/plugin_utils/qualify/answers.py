@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterator, Sequence
 
-from ...module_utils.api.known_defects import ABSENT, DEFECTS, MANUAL, NOT_TESTED, SEEN, Defect
+from ...module_utils.api.known_defects import ABSENT, DEFECTS, MANUAL, NOT_TESTED, SEEN, Defect, worst_first
 from ...module_utils.records.measurements.defects import DefectState
 from ...module_utils.text.units import all_of
 from .part_results import PartResult
@@ -43,8 +43,8 @@ class Answer:
 
 
 def answers(plan: Qualification, parts: Sequence[PartResult]) -> list[Answer]:
-    """Return an answer for each defect that was asked about, and for each other one that a part saw or ruled out."""
-    return [answer for defect in DEFECTS.values() if (answer := _answer(defect, plan, parts))]
+    """Return an answer for each defect that was asked about, or that a part saw or ruled out, the worst first."""
+    return [answer for defect in worst_first(DEFECTS) if (answer := _answer(defect, plan, parts))]
 
 
 def in_table(plan: Qualification, answer: Answer) -> bool:
@@ -63,8 +63,8 @@ def offers(plan: Qualification, found: Sequence[Answer]) -> Iterator[tuple[str, 
         return f"-e warren_load_fixed={','.join([*plan.fixed, *ids])}"
 
     seen = [answer for answer in found if answer.state == SEEN and not answer.listed]
-    if others := [answer.defect.id for answer in seen if not in_table(plan, answer)]:
-        yield f"Also seen: {', '.join(others)}.", ""
+    if others := [answer.defect.heading for answer in seen if not in_table(plan, answer)]:
+        yield f"Also seen: {'; '.join(others)}.", ""
     asked = [answer.defect for answer in seen if answer.defect.id in plan.only]
     if seen:
         yield f"Known defects are explained in {asked[0].reference if len(asked) == 1 else MANUAL}.", ""

@@ -14,7 +14,7 @@ from ..measure.containers.failed_starts import leading_objective
 from ..report.model import Problem
 from .part_problems import Shown
 from .part_results import PartResult
-from .parts import HYBRID, LOAD, SERVICES, WORKER
+from .parts import FEATURES, HYBRID, LOAD, SERVICES, WORKER
 from .rows import CHECKS, GUIDE, OTHERS, Guarantee, check_of_defect
 
 _BY_ID = {check.id: check for check in (*GUIDE, *CHECKS)}
@@ -59,14 +59,15 @@ def _is_red_anyway(failure: RowFailure, cause: RowFailure) -> bool:
 
 
 def check_failed_by(result: PartResult, miss: Judgement) -> Guarantee:
-    if result.name == HYBRID:
+    if result.name == HYBRID or (result.name == FEATURES and result.never_came_up):
         return _BY_ID[HYBRID]
     if "defect" in miss:
         return check_of_defect(miss["defect"])
     part = _part_that_showed(result, miss)
     of_step = (check.id for check in CHECKS if part in check.parts and miss.get("step") in check.steps)
     declared = row_defaults.kind(miss).get("scorecard", {})
-    return _BY_ID.get(next(of_step, None) or declared.get(part) or declared.get("any") or part, OTHERS)
+    own_row = "" if part == FEATURES else part
+    return _BY_ID.get(next(of_step, None) or declared.get(part) or declared.get("any") or own_row, OTHERS)
 
 
 def _part_that_showed(part: PartResult, miss: Judgement) -> str:

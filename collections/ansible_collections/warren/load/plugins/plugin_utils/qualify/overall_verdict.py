@@ -24,7 +24,9 @@ from .machine_needs import named
 from .part_problems import by_cause, merged, of_part, with_one_command
 from .part_results import PartResult, no_cluster_came_up, read_part, spoiled_parts
 from .parts import POWER_CUT, Qualification
-from .scores import FAILED, NOT_TESTED, PASSED, RowState, Score, scores
+from .scores import FAILED, KNOWN_DEFECT, NOT_TESTED, PASSED, RowState, Score, scores
+
+WORST_NAMED = 3
 
 
 class OverallVerdict(t.NamedTuple):
@@ -129,6 +131,9 @@ def _reason(
         yield f"Not tested: {', '.join(untested)}."
     if ids := [answer.defect.id for answer in found if answer.is_untested and answer.defect.id not in plan.only]:
         yield f"Listed as fixed, but not tested: {', '.join(ids)}."
+    worst = [answer.defect.title for answer in found if answer.state == SEEN][:WORST_NAMED]
+    if worst and not plan.only_reproduces:
+        yield f"Worst {'defects' if worst[1:] else 'defect'} seen: {'; '.join(worst)}."
 
 
 def _why_nothing_failed(
@@ -143,6 +148,8 @@ def _why_nothing_failed(
         yield f"No row failed, but {trouble}" if rows else trouble.capitalize()
     else:
         if rows:
-            yield f"No row failed, and {sum(row.state == PASSED for row in rows)} of {len(rows)} passed."
+            known = sum(row.state == KNOWN_DEFECT for row in rows)
+            others = f" Known defects spoiled {known}." if known else ""
+            yield f"No row failed, and {sum(row.state == PASSED for row in rows)} of {len(rows)} passed.{others}"
         if verdict == "inconclusive":
             yield f"There were too few samples to be sure in {all_of(names)}."

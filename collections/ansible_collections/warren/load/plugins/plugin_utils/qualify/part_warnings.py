@@ -65,7 +65,9 @@ def of_parts(parts: Sequence[PartResult], problems: Sequence[Problem]) -> Iterat
 
 
 def _is_provoked(part: PartResult, warning: Finding) -> bool:
-    """Return whether a warning is due to a reproducer's unusual load, or to the defect that it saw."""
+    """Return whether a warning is due to the unusual load of a trial or a reproducer, or to the defect that it saw."""
+    if "features" in part.measurements:
+        return True
     answer = part.measurements.defects.get(part.name)
     return answer is not None and (answer.state == known.SEEN or warning.id != "log-error")
 

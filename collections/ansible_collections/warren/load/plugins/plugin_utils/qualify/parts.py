@@ -46,13 +46,15 @@ LOAD = "load"
 SERVICES = "services"
 WORKER = "worker"
 HYBRID = "hybrid"
+FEATURES = "features"
 WORKER_LOSS = "worker-loss"
 LEADER_LOSS = "leader-loss"
 OUTAGE = "outage"
 RESTART = "restart"
 POWER_CUT = "power-cut"
-NAMES = (LOAD, SERVICES, WORKER, HYBRID, WORKER_LOSS, LEADER_LOSS, OUTAGE, RESTART, POWER_CUT)
-WITH_CONTAINERS = (WORKER, HYBRID)  # the parts that run real containers in the sandbox
+NAMES = (LOAD, SERVICES, WORKER, HYBRID, FEATURES, WORKER_LOSS, LEADER_LOSS, OUTAGE, RESTART, POWER_CUT)
+ON_HYBRID_NODE = (HYBRID, FEATURES)
+WITH_CONTAINERS = (WORKER, *ON_HYBRID_NODE)  # the parts that run real containers in the sandbox
 WITH_FAULT = (WORKER_LOSS, LEADER_LOSS, OUTAGE, RESTART, POWER_CUT)
 CHOSEN = "the chosen parts"  # the input of a series that has the value of `part`
 FILES = Path(COLLECTION, "roles/load/files")
@@ -257,7 +259,7 @@ class Planner:
             LOAD: {"scenario_file": LOAD},
             SERVICES: services,
             **({} if self._has_real_workers else {WORKER: self._worker_load}),
-            HYBRID: self._worker_load | {"workers": 0},
+            **dict.fromkeys(ON_HYBRID_NODE, self._worker_load | {"workers": 0}),
             WORKER_LOSS: replicated,
             LEADER_LOSS: replicated,
             OUTAGE: one_manager,
@@ -281,7 +283,7 @@ class Planner:
         yield UPDATE, self._why_no_rpc(UPDATE)
         if not self._has_real_workers and (reason := self._why_no_real_worker()):
             yield WORKER, reason
-        yield HYBRID, self._why_no_hybrid_node()
+        yield from dict.fromkeys(ON_HYBRID_NODE, self._why_no_hybrid_node()).items()
         if not cluster["_embedded"] and len(cluster["worker_hosts"]) < 2:
             yield WORKER_LOSS, "it needs two worker hosts"
         if self._managers < QUORUM_MANAGERS:
@@ -328,6 +330,8 @@ class Planner:
             return defect.why_no_reproducer or "it has no reproducer"
         if cluster["simulated"] and defect.switch != "simulator":
             return "only a real Warren can show a repair"
+        if "hybrid node" in defect.needs:
+            return self._why_no_hybrid_node()
         lacks_workers = scenario.settings.get("worker_kind") == "real" and not self._has_real_workers
         if lacks_workers and (reason := self._why_no_real_worker()):
             return reason
@@ -429,6 +433,7 @@ def _describe(name: str, settings: Settings, obstacles: Mapping[str, str]) -> st
         SERVICES: all_of(steps),
         WORKER: "runs containers on the build's own worker",
         HYBRID: "runs containers on one hybrid node",
+        FEATURES: "tries ports, DNS, limits, volumes and more",
         WORKER_LOSS: "kills a worker",
         LEADER_LOSS: f"kills the leader of {len(settings['manager_hosts'])} managers",
         OUTAGE: "cuts the only manager off",

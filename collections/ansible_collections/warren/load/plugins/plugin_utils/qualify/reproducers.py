@@ -51,7 +51,7 @@ def machine_need(defect: Defect, cluster: Settings) -> Need | None:
     scenario = scenario_of(defect)
     faults = {step.given.get("fault", scenario.settings.get("fault")) for step in fault_steps.faults_of(scenario)}
     needs = (
-        machine_needs.of_containers() if cluster["_network"]["workers"] else None,
+        machine_needs.of_containers() if cluster["_network"]["workers"] or cluster["_hybrid"] else None,
         machine_needs.of_outage() if "cut" in faults else None,
         machine_needs.of_power_cut() if POWER_LOSS in faults else None,
     )

@@ -8,11 +8,25 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Callable, Mapping
 
+from ...module_utils.api import features
 from ...module_utils.api import known_defects as known
 from ...module_utils.judge import row_defaults
 from ...module_utils.records.measurements.tree import Measurements
 from . import row_figures as figures
-from .parts import HYBRID, LEADER_LOSS, LOAD, NAMES, OUTAGE, POWER_CUT, RESTART, SERVICES, WORKER, WORKER_LOSS
+from .parts import (
+    FEATURES,
+    HYBRID,
+    LEADER_LOSS,
+    LOAD,
+    NAMES,
+    ON_HYBRID_NODE,
+    OUTAGE,
+    POWER_CUT,
+    RESTART,
+    SERVICES,
+    WORKER,
+    WORKER_LOSS,
+)
 
 
 class Count(t.NamedTuple):
@@ -49,7 +63,7 @@ class Guarantee(t.NamedTuple):
 
 
 _WITHOUT_FAULT = (LOAD, SERVICES)
-_CLUSTERS = tuple(name for name in NAMES if name != HYBRID)  # the hybrid node feeds only its own row
+_CLUSTERS = tuple(name for name in NAMES if name not in ON_HYBRID_NODE)  # those feed only their own rows
 _RECOVERY = ("writes-recovered", "replicas-missing", "containers-stable")
 _RAN = Count(figures.running, "no container ran")
 _KILLED = Count(figures.killed, "no container was ended")
@@ -83,6 +97,12 @@ LEAKS = Guarantee(
 )
 START = Guarantee("start", "Cluster start", "A cluster comes up", _CLUSTERS, (), figures.clusters)
 OTHERS = Guarantee("others", "Other checks", "All other checks pass", _CLUSTERS, ("process-stability",), figures.others)
+# The scorecard has one row for each feature that was tried, or else this one for all.
+ALL_FEATURES = Guarantee(FEATURES, "Features", "The features work", (FEATURES,), ("features-work",))
+OF_FEATURE = {
+    name: Guarantee(name, label, junit_name, (FEATURES,), (), defects=(defect,) if defect else ())
+    for name, label, junit_name, defect in features.FEATURES.values()
+}
 CHECKS = (
     START,
     Guarantee(
@@ -165,6 +185,7 @@ CHECKS = (
         counts=_LIFE_CYCLE,
         unplanned="no part had a hybrid node",
     ),
+    ALL_FEATURES,
     Guarantee(
         WORKER_LOSS,
         "Worker failover",
@@ -243,4 +264,5 @@ _OF_DEFECT = {name: Guarantee(name, name, name, (), ()) for name in known.DEFECT
 
 def check_of_defect(defect: str) -> Guarantee:
     """Return the guarantee that a defect breaks. One that no row names stands for itself."""
-    return next((check for check in CHECKS if known.DEFECTS[defect] in check.defects), _OF_DEFECT[defect])
+    checks = (*CHECKS, *OF_FEATURE.values())
+    return next((check for check in checks if known.DEFECTS[defect] in check.defects), _OF_DEFECT[defect])

@@ -11,7 +11,7 @@ import typing as t
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path, PurePath
 
-from ...module_utils.api.known_defects import ABSENT, DEFECTS, SEEN
+from ...module_utils.api.known_defects import ABSENT, SEEN, worst_first
 from ...module_utils.judge.conclusion import reservation
 from ...module_utils.text.units import clock, pluralize
 from ..compare.reports.set_report import GATE, SCHEMA, with_blocks
@@ -54,6 +54,8 @@ class Scorecard(Report):
     rows: Sequence[Score]
     answers: Sequence[Answer]
     """The known defects that have a row."""
+    is_partial: bool
+    """Whether the user chose some parts. The terminal then has room for the evidence of each defect."""
     offers: Sequence[tuple[str, str]]
     caveats: Sequence[str]
     summary: dict[str, object]
@@ -100,6 +102,7 @@ def report(series: Series, plan: Qualification) -> Scorecard:
         command=repeating(series.command, warren_load_seed=series.seed),
         rows=rows,
         answers=answers,
+        is_partial=bool(plan.only),
         offers=next_steps,
         caveats=caveats,
         summary={
@@ -187,7 +190,7 @@ def _evidence_text(answer: Answer) -> str:
 def _answer_sections(answers: Sequence[Answer], next_steps: Sequence[tuple[str, str]]) -> Iterator[Section]:
     rows = [
         (
-            Note(answer.defect.id, link=(answer.part and answer.part.folder) or ""),
+            Note(answer.defect.heading, link=(answer.part and answer.part.folder) or ""),
             Note(f"{_SIGNS[_answer_state(answer)]} {answer.state}", _STYLES[_answer_state(answer)]),
             "yes" if answer.listed else "no",
             _evidence_text(answer),
@@ -210,11 +213,7 @@ def _defect_sections(plan: Qualification, parts: Sequence[PartResult], found: Se
     ids.update(
         name for part in parts for problem in part.problems for finding in problem.findings for name in finding.defects
     )
-    items = [
-        Note(f"{name}: {wording.sentence(defect.symptom, capital=True)}")
-        for name, defect in DEFECTS.items()
-        if name in ids
-    ]
+    items = [Note(f"{defect.id}: {wording.sentence(defect.symptom, capital=True)}") for defect in worst_first(ids)]
     if items:
         yield Section("defects", "Known defects of Warren v1.6.0", items=items)
 
@@ -273,9 +272,12 @@ def _sections(
 
 
 def lines(card: Scorecard, path: str, columns: int = WIDTH, *, whole: bool = False) -> list[Line]:
-    """Return the scorecard for a terminal. The ``whole`` one also has the command that repeats it."""
-    rows = [row for row in card.rows if row.reason != NO_CLUSTER]
-    left_out = len(card.rows) - len(rows)
+    """Return the scorecard for a terminal. The ``whole`` one also has the command that repeats it.
+
+    A row with a known defect is left out, because the list of defects tells it.
+    """
+    rows = [row for row in card.rows if row.reason != NO_CLUSTER and row.state != KNOWN_DEFECT]
+    left_out = sum(row.reason == NO_CLUSTER for row in card.rows)
     summary = f"{_SIGNS[NOT_TESTED]} {pluralize(left_out, 'row was', 'rows were')} not tested, because {NO_CLUSTER}."
     blocks = [
         *(list(problem_lines(problem, columns, MAX_EVIDENCE)) for problem in card.problems),
@@ -285,7 +287,7 @@ def lines(card: Scorecard, path: str, columns: int = WIDTH, *, whole: bool = Fal
         list(with_command(summary, "", "", columns, _STYLES[NOT_TESTED])) if left_out else [],
         [line for warning in card.warnings for line in with_command(warning.sentence, "", "! ", columns, "warning")],
         [line for text in card.caveats for line in with_command(text, "", "", columns, "mark")],
-        list(_answer_lines(card.answers, columns)),
+        list(_answer_lines(card, columns)),
         [line for text, option in card.offers for line in with_command(text, option, "", columns)],
         list(command_lines(card.command)) if whole else [],
         [[("Verdict: ", ""), (card.headline, card.style)], *with_command(card.sentence, "", "  ", columns)],
@@ -312,11 +314,18 @@ def _check_lines(rows: Sequence[Score], columns: int) -> Iterator[Line]:
         yield from _aligned(name, "  ", _result_text(row), _STYLES[row.state], columns)
 
 
-def _answer_lines(answers: Sequence[Answer], columns: int) -> Iterator[Line]:
-    if answers:
-        yield [("Known defects:", "")]
-    id_width = max((width(answer.defect.id) for answer in answers), default=0)
-    for answer in answers:
+def _answer_lines(card: Scorecard, columns: int) -> Iterator[Line]:
+    seen = [answer for answer in card.answers if answer.state == SEEN]
+    others = [answer for answer in card.answers if answer.state != SEEN]
+    if card.answers:
+        yield [("Known defects, the worst first:" if seen[1:] else "Known defects:", "")]
+    for answer in seen:
+        state = _answer_state(answer)
+        yield from with_command(answer.defect.heading, "", f"{_SIGNS[state]} ", columns, _STYLES[state])
+        if card.is_partial or answer.listed:
+            yield from with_command(f"{SEEN}: {_evidence_text(answer)}", "", "    ", columns)
+    id_width = max((width(answer.defect.id) for answer in others), default=0)
+    for answer in others:
         state = _answer_state(answer)
         name = f"{_SIGNS[state]} {pad(answer.defect.id, id_width)}"
         yield from _aligned(name, "  ", f"{answer.state}: {_evidence_text(answer)}", _STYLES[state], columns)

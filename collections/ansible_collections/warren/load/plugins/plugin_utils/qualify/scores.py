@@ -7,21 +7,24 @@ from __future__ import annotations
 
 import dataclasses
 import typing as t
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from ...module_utils.api import known_defects as known
 from ...module_utils.api.rollout_rpcs import UPDATE
 from ...module_utils.judge import cause_evidence, causes
 from ...module_utils.judge.conclusion import miss_text
 from ...module_utils.judge.model import Judgement
+from ...module_utils.records.measurements.features import BROKEN, UNTESTED
 from ...module_utils.records.measurements.tree import Measurements
+from ...module_utils.text.units import pluralize
+from ..measure.sightings.features import observed_text
 from ..report.wording import why_skipped
 from .excuses import Excused
 from .failures import RowFailure, check_failed_by
 from .machine_needs import named
 from .part_results import NO_CLUSTER, PartResult, no_cluster_came_up
 from .parts import LOAD, NAMES, SERVICES, Qualification
-from .rows import CHECKS, GUIDE, LEAKS, OTHERS, START, UPDATES, Guarantee, check_of_defect
+from .rows import ALL_FEATURES, CHECKS, GUIDE, LEAKS, OF_FEATURE, OTHERS, START, UPDATES, Guarantee, check_of_defect
 
 RowState = t.Literal["passed", "failed", "known defect", "not tested"]
 PASSED: t.Final = "passed"
@@ -60,11 +63,45 @@ class _Gap(t.NamedTuple):
 def scores(plan: Qualification, parts: Sequence[PartResult], failures: Sequence[RowFailure]) -> list[Score]:
     """Return the rows. If the user chose some parts, the rows that those say nothing about are left out."""
     checks = sorted((*GUIDE, *CHECKS), key=lambda check: check is not START)
-    rows = [_score(check, plan, parts, failures) for check in checks]
+    rows = []
+    for check in checks:
+        tried = list(_feature_scores(plan, parts)) if check is ALL_FEATURES else []
+        rows += tried or [_score(check, plan, parts, failures)]
     if no_cluster_came_up(parts):
         rows = [row if row.state == FAILED else Score(row.check, NOT_TESTED, NO_CLUSTER) for row in rows]
     chosen = {*(plan.only or NAMES), *(name for part in parts for name in part.names)}
     return [row for row in rows if row.state in (FAILED, PASSED) or not chosen.isdisjoint(row.check.parts)]
+
+
+def _feature_scores(plan: Qualification, parts: Sequence[PartResult]) -> Iterator[Score]:
+    """Yield a row for each feature that a part tried. If its reproducer ran too, the worse result counts."""
+    order = (FAILED, KNOWN_DEFECT, NOT_TESTED, PASSED)
+    for check in OF_FEATURE.values():
+        rows = [_feature_score(check, plan, part) for part in parts if part.measurements.features.cases_of(check.id)]
+        yield from sorted(rows, key=lambda row: order.index(row.state))[:1]
+
+
+def _feature_score(check: Guarantee, plan: Qualification, part: PartResult) -> Score:
+    cases = part.measurements.features.cases_of(check.id)
+    broken = [case for case in cases if case.state == BROKEN]
+    failed = {row["id"] for row in part.judgements if row["verdict"] == "fail"}
+    if regression := next((case for case in broken if case.is_regression), None):
+        if failed.issuperset(ALL_FEATURES.proof):
+            return Score(check, FAILED, regression.observed, part)
+        return Score(check, NOT_TESTED, f"the part {part.name} did not judge {ALL_FEATURES.proof[0]}", part)
+    if broken:
+        defect, observed = broken[0].defect, observed_text(broken[0])
+        sighting, own_row = part.measurements.defects[defect], check_of_defect(defect)
+        if sighting.state != known.SEEN:
+            return Score(check, NOT_TESTED, sighting.note, part, owed=True)
+        if defect not in plan.fixed:
+            return Score(check, KNOWN_DEFECT, defect, part, [defect], measured=observed)
+        if own_row is check:
+            return Score(check, FAILED, observed, part)
+        return Score(check, NOT_TESTED, f"its misses are those of the row {own_row.label}", part)
+    if untested := next((case for case in cases if case.state == UNTESTED), None):
+        return Score(check, NOT_TESTED, untested.observed, part, owed=True)
+    return Score(check, PASSED, "", part, measured=f"{pluralize(len(cases), 'case')} tried")
 
 
 def _parts_of(check: Guarantee, parts: Sequence[PartResult]) -> list[PartResult]:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...module_utils.api.known_defects import ABSENT, MANUAL, NOT_TESTED, SEEN
+from ...module_utils.api.known_defects import ABSENT, MANUAL, NOT_TESTED, SEEN, TITLES, worst_first
 from ..measure.entries import Entry, fact
 from ..results.model import Results
 
@@ -16,7 +16,7 @@ def _by_state(document: Results) -> tuple[list[str], list[str], list[str]]:
     """Return the defects that were seen, those that were absent, and the listed ones that were not tested."""
     rows = document["measurements"].defects
     seen, absent, untested = (
-        [name for name, row in rows.items() if row.state == state] for state in (SEEN, ABSENT, NOT_TESTED)
+        [name for name in TITLES if name in rows and rows[name].state == state] for state in (SEEN, ABSENT, NOT_TESTED)
     )
     return seen, absent, [name for name in untested if name in document["run"].get("fixed", [])]
 
@@ -29,7 +29,8 @@ def sentences(document: Results) -> Iterator[tuple[str, str]]:
     (seen, absent, untested), fixed = _by_state(document), document["run"].get("fixed", [])
     if unlisted_seen := [name for name in seen if name not in fixed]:
         label = "Known defects seen" if unlisted_seen == seen else "Other known defects seen"
-        yield f"{label}: {', '.join(unlisted_seen)} ({MANUAL}).", ""
+        yield f"{label} ({MANUAL}):", ""
+        yield from ((f"~ {defect.heading}", "") for defect in worst_first(unlisted_seen))
     if listed_absent := [name for name in absent if name in fixed]:
         yield f"Listed as fixed, and absent: {', '.join(listed_absent)}.", ""
     if untested:
@@ -52,7 +53,9 @@ def section(document: Results) -> Iterator[Entry]:
     for label, names in (("Seen", seen), ("Absent", absent)):
         if names:
             yield fact(label, ", ".join(names))
-            yield from (fact(f"  {name}", with_example(rows[name].note, rows[name].example)) for name in names)
+            for name in names:
+                evidence = with_example(rows[name].note, rows[name].example)
+                yield fact(f"  {name}", f"{TITLES[name]}: {evidence}" if names is seen else evidence)
     if unlisted_absent := [name for name in absent if name not in fixed]:
         yield fact("To Fail on a Relapse", f"-e warren_load_fixed={','.join([*fixed, *unlisted_absent])}")
     if untested:

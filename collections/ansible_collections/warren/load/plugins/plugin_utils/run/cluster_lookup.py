@@ -192,7 +192,7 @@ def derive(
         is_base=bool(variables.get("_load_is_base")),
         cuts_power=cuts_power,
         found_hollow=found_hollow,
-        hybrid=scenario_path == str(scenario_files.HYBRID_PART),
+        hybrid=scenario_files.has_hybrid_node(scenario_path),
         reproduces=scenario_files.defect_of(scenario_path),
         plans_load="services" in USED.get(templar.template(variables.get("settings_playbook", "")), ALL),
         cleans_up=clean_up is not None,

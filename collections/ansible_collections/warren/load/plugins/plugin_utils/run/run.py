@@ -24,6 +24,7 @@ from ..measure.clocks import Clocks
 from ..measure.tested_hosts import tested_hosts
 from ..paths import COLLECTION
 from ..phases import TASKS, phase_of
+from ..phases.features import Features
 from ..phases.step import RunOptions, Step
 from ..phases.worker_trial import WorkerTrial
 from ..plan import selection
@@ -402,9 +403,9 @@ class Run:
         """Whether the run wipes the cluster when it ends, so that container records need no purge.
 
         Real workers still need the purge, because it is what makes them stop their containers. Those of a
-        worker's trial are not measured by then, and end with the sandbox.
+        trial are not measured by then, and end with the sandbox.
         """
-        is_trial = any(step["phase"] == WorkerTrial.name for step in self.scenario["steps"])
+        is_trial = any(step["phase"] in (WorkerTrial.name, Features.name) for step in self.scenario["steps"])
         return self.owns_cluster and (is_trial or not self.real_workers)
 
     @property

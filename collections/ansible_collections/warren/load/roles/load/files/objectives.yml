@@ -728,6 +728,24 @@
   scenarios: [load]
   if_missing: no container failed at creation, or none at start
 
+- id: features-work
+  label: Broken features
+  family: features
+  scorecard: {any: features}
+  folded: true
+  if_missed: "{value} of the things that v1.6.0 gets right did not work"
+  sentence: What works in the features of v1.6.0 still works.
+  junit_name: The features that work in v1.6.0 still work.
+  source: "Warren's documentation"
+  statistic: count
+  path: features.broken
+  unit: "1"
+  direction: equal
+  limits: {target: 0}
+  timed: false
+  scenarios: [load]
+  if_missing: no feature was tried
+
 - id: containers-replaced
   label: Time to replace
   family: containers

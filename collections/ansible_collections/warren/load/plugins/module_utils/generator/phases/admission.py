@@ -10,6 +10,7 @@ import dataclasses
 import os
 import ssl
 import typing as t
+from pathlib import Path
 
 from ...api.channel import HandshakeRefused, refuses_client
 from ...api.client import Client
@@ -17,6 +18,7 @@ from ...api.errors import NoLeader, Rejected, SecurityError, UnlistedLeader, War
 from ...api.schema import message
 from ...files import is_issued_certificate
 from ...node.state import state_folder
+from ...node.system import process_table
 from ..polling.retries import Query, Retries
 
 if t.TYPE_CHECKING:
@@ -69,6 +71,20 @@ async def admit(
             raise
         state_folder.remove(path)  # it may be from an earlier cluster
         return await _with_retries(open_cluster, enter)
+
+
+async def admit_own(open_cluster: OpenCluster, certificate_file: str, printed_tokens: Sequence[str], home: str) -> None:
+    """Like admit(), for a manager on this host. If need be, it uses a certificate from the manager's ``home``."""
+    try:
+        await admit(open_cluster, certificate_file, printed_tokens)
+    except HandshakeRefused:
+        await admit(open_cluster, certificate_file, printed_tokens, _saved_certificate(home))
+
+
+def _saved_certificate(home: str) -> str:
+    """Return the PEM key and certificate that a manager saved for the CLI (its folder sorts first), or else its own."""
+    keys = sorted(Path(home).glob(".warren/certs/*/node.key"))[:1]
+    return "".join(process_table.read_text(str(path)) for key in keys for path in (key, key.with_suffix(".crt")))
 
 
 async def join_token(open_cluster: OpenCluster, role: str, printed_tokens: Sequence[str]) -> dict[str, str]:

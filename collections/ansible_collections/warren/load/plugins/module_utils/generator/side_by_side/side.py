@@ -12,7 +12,7 @@ import re
 import typing as t
 from pathlib import Path
 
-from ...api.channel import HandshakeRefused, Security
+from ...api.channel import Security
 from ...api.cluster import Cluster, Manager
 from ...node.processes import identity, isolation, supervision, watched_stop
 from ...node.processes.targets import Target
@@ -116,12 +116,7 @@ class Side:
         printed_tokens = (
             re.findall(token_pattern, process_table.read_text(manager["log_file"])) if token_pattern else []
         )
-        try:
-            await admission.admit(self._open, cert_file, printed_tokens)
-        except HandshakeRefused:
-            await admission.admit(
-                self._open, cert_file, printed_tokens, _saved_certificate(manager["environment"]["HOME"])
-            )
+        await admission.admit_own(self._open, cert_file, printed_tokens, manager["environment"]["HOME"])
 
     def start_workers(self) -> None:
         """Start the hollow workers, and then the sampler. It scrapes nothing, because that would delay calls."""
@@ -176,9 +171,3 @@ def _start(start: Start, prefix: Sequence[str], start_counts: StartAttempts) -> 
     pid = supervision.start_retrying(supervision.SupervisedProgram(**fields), retries, start_counts)[0].pid
     namespaces.raise_priority(pid)
     return pid
-
-
-def _saved_certificate(home: str) -> str:
-    """Return the PEM key and certificate that a manager saved for the CLI (its folder sorts first), or else its own."""
-    keys = sorted(Path(home).glob(".warren/certs/*/node.key"))[:1]
-    return "".join(process_table.read_text(str(path)) for key in keys for path in (key, key.with_suffix(".crt")))

@@ -290,10 +290,10 @@ def _start_on_new_disk(program: SupervisedProgram) -> tuple[PidRecord, float]:
 def find_crash(name: str, pid_file: str, log_file: str) -> StartCrashRow | None:
     """Describe the exit of a program that had started, or return None if it runs or was stopped."""
     record = read_record(pid_file)
-    return _crash(name, log_file, None) if record and not record.is_running else None
+    return describe_crash(name, log_file, None) if record and not record.is_running else None
 
 
-def _crash(name: str, log_file: str, code: int | None) -> StartCrashRow:
+def describe_crash(name: str, log_file: str, code: int | None) -> StartCrashRow:
     stack = start_crash.stack(_log_end(log_file, CRASH_BYTES))
     last_lines = [] if stack else [line for line in log_tail(log_file) if line.strip()][-3:]
     stack, last_lines = ([masked(line)[:MAX_QUOTED] for line in lines] for lines in (stack, last_lines))
@@ -306,7 +306,7 @@ def _crash(name: str, log_file: str, code: int | None) -> StartCrashRow:
 def _exit_error(program: SupervisedProgram, message: str, code: int | None) -> SupervisionError:
     error = SupervisionError(message, log_tail(program.log_file), code)
     # A port that was taken after our check is not the program's fault.
-    crash, log = _crash(program.name, program.log_file, code), _log_end(program.log_file, CRASH_BYTES)
+    crash, log = describe_crash(program.name, program.log_file, code), _log_end(program.log_file, CRASH_BYTES)
     if code is not None and (crash.stack or code < 0 or not _PORT_TAKEN.search(log)):
         has_token = program.ready_pattern and re.search(program.ready_pattern, log)
         is_known = start_crash.is_known_exit(log) if code == 1 else start_crash.is_known_panic(log)

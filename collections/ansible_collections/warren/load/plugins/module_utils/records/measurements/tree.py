@@ -17,6 +17,7 @@ from .containers import Containers, FailedStarts, KillContainersResult, Retired,
 from .defects import DefectRow
 from .endings import Endings
 from .faults import AuditWritesResult, Failover, InjectedFaults, Loss, ProbeResult, RecoveryResult
+from .features import FeaturesResult
 from .profiles import Profiles, Site
 from .provoked import ProvokeResult
 from .reproducers import BareNodesResult, ReconnectsResult
@@ -56,6 +57,7 @@ class Measurements(Record):
     kill_containers: KillContainersResult = ABSENT
     unstartable: UnstartableResult = ABSENT
     worker_trial: WorkerTrialResult = ABSENT
+    features: FeaturesResult = ABSENT
     bare_nodes: BareNodesResult = ABSENT
     reconnects: ReconnectsResult = ABSENT
     provoke: ProvokeResult = ABSENT

@@ -89,9 +89,10 @@ def remarks(changes: Sequence[DefectChange]) -> list[Note]:
         for change in changes
         if change.verdict == UNDECIDED and change.new.seen and change not in seen_in_both
     ]
+    if seen_in_both:
+        items.append(Note(f"Seen in both programs: {'; '.join(change.defect.heading for change in seen_in_both)}."))
     listed_unchanged = [change for change in changes if change.listed and not change.differs]
     for title, group in (
-        ("Seen in both programs", seen_in_both),
         ("Listed as fixed, and not seen", [change for change in listed_unchanged if change.new.unseen]),
         ("Listed as fixed, but not tested", [change for change in listed_unchanged if not change.new.unseen]),
     ):

@@ -12,7 +12,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterator
 
-from ....module_utils.api.known_defects import DEFECTS, NOT_TESTED
+from ....module_utils.api.known_defects import DEFECTS, NOT_TESTED, worst_first
 from ....module_utils.judge.conclusion import VERDICTS
 from ....module_utils.judge.model import Judgement
 from ....module_utils.judge.validity import audit_reasons
@@ -111,7 +111,7 @@ def report(comparison: Comparison) -> Report:
 
 
 def _defects(base: Results, new: Results) -> Iterator[Section]:
-    states = {name: (state_in(base, defect), state_in(new, defect)) for name, defect in DEFECTS.items()}
+    states = {defect.heading: (state_in(base, defect), state_in(new, defect)) for defect in worst_first(DEFECTS)}
     rows = [(name, *pair) for name, pair in states.items() if set(pair) != {NOT_TESTED}]
     if rows:
         yield Section("defects", "Known defects", tables=[Table(("", "Base", "New"), rows, labeled=True)])

@@ -15,6 +15,7 @@ from ....module_utils.records.cluster_view import ManagerRow
 from ....module_utils.records.shapes import load
 from ....module_utils.text.units import pluralize
 from ..faults import fault_episodes, fault_restarts
+from . import features
 from .evidence import MeasuredRun, Rule, Sighting, only_seen, share
 
 if t.TYPE_CHECKING:
@@ -78,6 +79,8 @@ def _manager_restart(run: MeasuredRun) -> Sighting | None:
 
     The reproducer also needs one of them to start from a snapshot.
     """
+    if after_clean_stop := features.seen(known.MANAGER_RESTART, run):
+        return after_clean_stop
     restarts = [
         restart for episode in fault_episodes.each(run.measurements) for restart in fault_restarts.recorded(episode)
     ]

@@ -58,6 +58,11 @@ def send(pid: int, number: signal.Signals) -> None:
         os.kill(pid, number)
 
 
+def environment_of(pid: int) -> dict[str, str]:
+    variables = (os.fsdecode(entry).partition("=") for entry in process_table.environment(pid))
+    return {name: value for name, _equals, value in variables if name}
+
+
 def is_containerd_relative() -> bool:
     """Return whether a containerd was started with a relative path for its data."""
     pids = (pid for pid, (name, _parent) in process_table.read_process_table().items() if name == "containerd")
@@ -83,7 +88,6 @@ class Worker:
         record = identity.running_record(pid_file)
         if record is None:
             raise ValueError("the worker is not running")
-        variables = (os.fsdecode(entry).partition("=") for entry in process_table.environment(record.pid))
         self._record = record
         self._program = supervision.SupervisedProgram(
             record.name,
@@ -91,7 +95,7 @@ class Worker:
             pid_file,
             log_file,
             chdir=process_table.working_dir(record.pid),
-            environment={name: value for name, _equals, value in variables if name},
+            environment=environment_of(record.pid),
             labels=record.labels,
             ready_pattern="Worker is running",
             confirmed_later=True,

@@ -1,0 +1,5 @@
+---
+name: qualify-features
+description: Tries each feature of one hybrid node.
+steps:
+  - phase: features
