@@ -147,9 +147,10 @@ def _why_nothing_failed(
         trouble = f"{place} had {pluralize(len(problems), 'problem')}."
         yield f"No row failed, but {trouble}" if rows else trouble.capitalize()
     else:
-        if rows:
-            known = sum(row.state == KNOWN_DEFECT for row in rows)
-            others = f" Known defects spoiled {known}." if known else ""
-            yield f"No row failed, and {sum(row.state == PASSED for row in rows)} of {len(rows)} passed.{others}"
+        passed, known = (sum(row.state == state for row in rows) for state in (PASSED, KNOWN_DEFECT))
+        if known:
+            yield f"No row failed: {passed} passed, and {known} showed a known defect."
+        elif rows:
+            yield f"No row failed, and {passed} of {len(rows)} passed."
         if verdict == "inconclusive":
             yield f"There were too few samples to be sure in {all_of(names)}."

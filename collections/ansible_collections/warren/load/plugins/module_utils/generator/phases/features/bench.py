@@ -32,7 +32,8 @@ if t.TYPE_CHECKING:
     from ...engine.reporter import Reporter
 
 POLL_INTERVAL = 0.5
-PATIENCE = 60.0  # seconds for what a trial needs, but does not judge
+PATIENCE = 120.0  # seconds for what a trial needs, but does not judge
+TIME_TO_ACT = 60.0  # seconds for what it judges, if that takes several of Warren's timers
 LAST_WAIT = 10.0  # seconds for Warren to act after it has shown that it is not merely slow
 MAX_SILENCE = 15.0  # seconds without a list of containers, after which no trial can go on
 

@@ -20,7 +20,7 @@ from ....text.units import all_of, number
 from ...workload import GLOBAL, REPLICATED
 from ..worker_trials import host
 from . import network, records
-from .bench import PATIENCE
+from .bench import TIME_TO_ACT
 from .cases import Cases, UntestedError
 
 if t.TYPE_CHECKING:
@@ -118,7 +118,7 @@ async def _health_check(bench: Bench, cases: Cases, kind: str) -> None:
     service = await bench.create(2, serves=HEALTH_PORT, health_check=CHECKS[kind] | timing)
     await bench.until("containers to start", lambda: len(bench.running(service)) >= 2)
     (sick, sick_pid), (healthy, healthy_pid), *_others = bench.running(service).items()
-    await bench.within(PATIENCE, lambda: sick in bench.reported(service) or sick not in bench.running(service))
+    await bench.within(TIME_TO_ACT, lambda: sick in bench.reported(service) or sick not in bench.running(service))
     await bench.pause(HEARTBEAT + CHECK_INTERVAL)  # until both have passed a check
     began = last_listed = time.monotonic()
 
@@ -223,6 +223,6 @@ async def _restarted(
         return {key for key in signals if len(bench.starts[key]) > before[key]}
 
     await bench.until("the replacement of a container without a policy", lambda: control.id in restarted())
-    await bench.within(PATIENCE, lambda: restarted().issuperset(expected))
+    await bench.within(TIME_TO_ACT, lambda: restarted().issuperset(expected))
     await bench.within(REPLACEMENT_SPREAD, lambda: len(restarted()) == len(signals))
     return restarted() - {control.id}

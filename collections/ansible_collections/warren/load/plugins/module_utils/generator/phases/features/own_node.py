@@ -27,7 +27,7 @@ from ....node.system import addresses, process_table
 from .. import admission
 from ..worker_trials import host
 from . import network
-from .bench import PATIENCE, Bench
+from .bench import TIME_TO_ACT, Bench
 from .cases import UntestedError
 
 if t.TYPE_CHECKING:
@@ -66,7 +66,7 @@ class OwnNode:
             labels={embedded.LABEL: "yes"},
             directories=[str(self._home)],
             ready_pattern=TOKEN,
-            ready_timeout=PATIENCE,
+            ready_timeout=TIME_TO_ACT,
         )
 
     @property
@@ -94,7 +94,7 @@ class OwnNode:
 
     async def restart(self) -> bool:
         """Stop the node, and start it on its data. Return whether it answers again."""
-        program = dataclasses.replace(self._program, confirmed_later=True, ready_timeout=PATIENCE / 4)
+        program = dataclasses.replace(self._program, confirmed_later=True, ready_timeout=TIME_TO_ACT / 4)
         await asyncio.to_thread(watched_stop.stop, program.pid_file, program.log_file, shares_socket_path=False)
         try:
             await asyncio.to_thread(supervision.start, program)

@@ -31,8 +31,8 @@ PROXY_PORT, NODE_DNS = 8000, "127.0.0.11"
 PUBLISHED, BACKEND_PORT, NAMED_PORT = 81, 82, 83  # in containers. Each trial has its own, for its decoy
 HOST_PORTS = (8181, 8182)
 DECOY = "a server on the node"
-SETTLING = 15.0  # seconds for a route to take effect after Warren has reported its container
-REQUESTS = 4
+SETTLING = 30.0  # seconds for a route to take effect after Warren has reported its container
+REQUESTS = 10  # in a row, so that a route which leads to a dead end now and then does not pass
 
 
 @contextlib.asynccontextmanager
@@ -56,7 +56,7 @@ async def _outside(bench: Bench, port: int) -> AsyncIterator[int]:
 
 
 async def _misses(bench: Bench, send: Callable[[], Reply], expected: t.Container[str]) -> str:
-    """Return what happened if requests did not all reach ``expected`` servers, or "". The first may take a while."""
+    """Return what happened if requests did not reach ``expected`` servers, or "". One that is lost is repeated."""
     end, answered = time.monotonic() + SETTLING, 0
     while answered < REQUESTS:
         reply = await asyncio.to_thread(send)
@@ -64,9 +64,10 @@ async def _misses(bench: Bench, send: Callable[[], Reply], expected: t.Container
             answered += 1
         elif reply.server:
             return f"reached {DECOY if reply.server == DECOY else f'the container {reply.server} of another service'}"
-        elif answered or time.monotonic() > end:
+        elif time.monotonic() > end:
             return reply.failure
         else:
+            answered = 0
             await bench.pause(1)
     return ""
 

@@ -25,10 +25,11 @@ if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
     from ....api.cluster import Cluster
+    from ....records.messages import ServiceRecord
     from ...engine.reporter import Reporter
 
 PHASE = "features"
-DEADLINE = 480.0
+DEADLINE = 600.0
 
 
 class Trial(t.NamedTuple):
@@ -39,9 +40,9 @@ class Trial(t.NamedTuple):
 
 
 TRIALS = {
-    features.PORTS.id: Trial(traffic.ports, (25, 45)),
+    features.PORTS.id: Trial(traffic.ports, (25, 50)),
     features.PROXY.id: Trial(traffic.proxy, (10, 30)),
-    features.DNS.id: Trial(traffic.dns, (10, 30)),
+    features.DNS.id: Trial(traffic.dns, (10, 50)),
     features.LIMITS.id: Trial(containers.limits, (5, 20)),
     features.VOLUMES.id: Trial(containers.volumes, (5, 40)),
     features.HEALTH.id: Trial(containers.health_checks, (35, 75)),
@@ -65,7 +66,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Feature
         async with Bench(cluster, options, reporter, node.pid).watching() as bench:
             # If even a plain service misbehaves, no feature is to blame.
             control = await bench.create()
-            trials = [_try(bench, cases) for cases in found]
+            trials = [_try(bench, cases, control) for cases in found]
             for done, trial in enumerate(asyncio.as_completed(trials), 1):
                 await trial
                 reporter.progress(0, 0, "", f"{done} of {len(trials)} tried", now=True)
@@ -87,9 +88,12 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Feature
     )
 
 
-async def _try(bench: Bench, cases: Cases) -> None:
+async def _try(bench: Bench, cases: Cases, control: ServiceRecord) -> None:
+    trial = TRIALS[cases.feature.id]
     try:
-        await TRIALS[cases.feature.id].run(bench, cases)
+        if trial.needs_containers:  # many first pulls of one image would hold each other up
+            await bench.until("a plain container to start", lambda: bench.starts[control.id])
+        await trial.run(bench, cases)
     except (UntestedError, NetnsError, OSError) as error:
         cases.untested(str(error).rstrip("."))
     except WarrenError as error:

@@ -13,7 +13,7 @@ from ....api.errors import Unimplemented, WarrenError, is_transient
 from ....api.images import MISSING
 from ....api.timers import SCHEDULER_TICK
 from . import own_node
-from .bench import PATIENCE
+from .bench import TIME_TO_ACT
 
 if t.TYPE_CHECKING:
     from ....records.messages import ServiceRecord
@@ -39,7 +39,7 @@ async def failed_update(bench: Bench, cases: Cases) -> None:
         if is_transient(error) or isinstance(error, Unimplemented):
             raise
     is_down = await bench.within(FAILED_UPDATE_WATCH, lambda: old() < REPLICAS - 1)
-    survived = not is_down and await bench.eventually(PATIENCE, lambda: old() >= REPLICAS)
+    survived = not is_down and await bench.eventually(TIME_TO_ACT, lambda: old() >= REPLICAS)
     failure = f"an update to a missing image left {old()} of {REPLICAS} replicas running"
     cases.known("The old replicas survive an update to a missing image", "" if survived else failure)
     await bench.delete(service)
@@ -57,7 +57,7 @@ async def blue_green(main: Bench, cases: Cases) -> None:
 
         await bench.call("UpdateServiceImage", id=service.id, image=green, strategy="blue-green")
         switch_at = time.monotonic() + SWITCH_AFTER
-        await bench.within(PATIENCE, lambda: runs(green) or not runs(blue) or node.has_ended)
+        await bench.within(TIME_TO_ACT, lambda: runs(green) or not runs(blue) or node.has_ended)
         failure = f"a blue-green update started {len(bench.running(image=green))} of {service.replicas} new replicas"
         failure += f", and kept {len(bench.running(image=blue))} old ones"
         if not (node.has_ended or cases.require("The new version starts first", "" if runs(green) else failure)):
@@ -74,7 +74,7 @@ async def blue_green(main: Bench, cases: Cases) -> None:
             return runs(blue) and not bench.running(image=green)
 
         failure = await _roll_back(bench, service.name)
-        if not (failure or await bench.eventually(PATIENCE / 2, lambda: is_back() or node.has_ended)):
+        if not (failure or await bench.eventually(TIME_TO_ACT / 2, lambda: is_back() or node.has_ended)):
             counts = f"{len(bench.running(image=blue))} old and {len(bench.running(image=green))} new replicas"
             failure = f"a rollback after a blue-green update left {counts} running"
         failure = "the manager exited during a rollback" if node.has_ended else failure
@@ -83,7 +83,7 @@ async def blue_green(main: Bench, cases: Cases) -> None:
 
 async def _roll_back(bench: Bench, name: str) -> str:
     """Roll back as the command line does, and return the error or "". The update may not have ended yet."""
-    end = time.monotonic() + PATIENCE / 2
+    end = time.monotonic() + TIME_TO_ACT / 2
     while True:
         try:
             await bench.call("RollbackService", id=(await bench.call("GetService", name=name)).service.id)
@@ -113,5 +113,5 @@ async def stop_and_start(main: Bench, cases: Cases) -> None:
 async def _what_is_lost(bench: Bench, service: ServiceRecord) -> str:
     if service.id not in [record.id for record in (await bench.call("ListServices")).services]:
         return "a service was missing"
-    is_back = await bench.within(PATIENCE, lambda: len(bench.reported(service)) >= service.replicas)
-    return "" if is_back else f"a service's containers did not run within {PATIENCE:g} s"
+    is_back = await bench.within(TIME_TO_ACT, lambda: len(bench.reported(service)) >= service.replicas)
+    return "" if is_back else f"a service's containers did not run within {TIME_TO_ACT:g} s"

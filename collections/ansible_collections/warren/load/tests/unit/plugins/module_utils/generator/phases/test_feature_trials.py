@@ -301,7 +301,7 @@ def test_what_works_in_the_release_must_stay_right(tried, feature, flaw, evidenc
     ("feature", "flaw", "reason"),
     [
         (features.HEALTH, "churns", "also replaced or added a container of a plain service"),
-        (features.RESTARTS, "starts nothing", "did not start within 60 s"),
+        (features.RESTARTS, "starts nothing", "in vain for a plain container to start"),
         (features.RESTARTS, "crashes", "listed no containers: connection refused"),
         (features.COMMAND_LINE, "ignores CreateVolume", "the API stores no volume"),
         (features.COMMAND_LINE, "ignores DeleteIngress", "the API deletes no ingress"),
