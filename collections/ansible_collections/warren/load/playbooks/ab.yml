@@ -3,7 +3,4 @@
 # The optional variables are runs, threshold, playbook, profile and resume. See docs/compare.md.
 - name: Compare two Warren programs
   ansible.builtin.import_playbook: _series.yml
-  vars:
-    load_series: ab
-    warren_load_binary: "{{ base_binary | default('') }}"
-    warren_load_binary_sha256: "{{ base_binary_sha256 | default('') }}"
+  vars: {load_series: ab}

@@ -21,8 +21,8 @@ from ..plugin_utils.actions import nested
 from ..plugin_utils.actions.argument_specs import documented_spec
 from ..plugin_utils.actions.controlling import ControllerAction
 from ..plugin_utils.actions.playbook_process import cleaning_up_after_playbook
-from ..plugin_utils.ansible_glue import ansible_compat
-from ..plugin_utils.ansible_glue.ansible_compat import load_extra_vars, vars_of_play
+from ..plugin_utils.ansible_glue import ansible_compat, command_line
+from ..plugin_utils.ansible_glue.ansible_compat import vars_of_play
 from ..plugin_utils.compare import thresholds
 from ..plugin_utils.compare.reports.set_report import printed_lines, write_all
 from ..plugin_utils.compare.thresholds import Threshold
@@ -66,6 +66,7 @@ from ..plugin_utils.series.round_action import RoundAction
 from ..plugin_utils.series.round_host import RoundHost, install_libraries
 from ..plugin_utils.series.round_runner import DEFAULTS, Rounds
 from ..plugin_utils.series.side_by_side import SideBySide, has_pending_rounds
+from ..plugin_utils.settings import unused
 from ..plugin_utils.settings.declarations import PREFIX
 from ..plugin_utils.settings.model import RunningNode, Settings
 from ..plugin_utils.settings.public_variables import public_variables
@@ -109,7 +110,7 @@ class ActionModule(ControllerAction):
     sentences = (ResultsError, ScenarioError)
 
     def act(self, options: dict[str, object], task_vars: dict[str, object]) -> dict[str, object]:
-        given = _parse_options(options, dict(load_extra_vars(self._loader)))
+        given = _parse_options(options)
         if options["check_only"]:
             return {"changed": False}
 
@@ -155,7 +156,7 @@ class ActionModule(ControllerAction):
         )
         # Side-by-side rounds reuse this playbook's connection, so they also work if it prompted for a password.
         children = self._children(cluster, task_vars) if series.method != SIDE_BY_SIDE or has_leftovers else None
-        for line in _plan(series, load, obstacles):
+        for line in (*_plan(series, load, obstacles), *unused.plan_notes(task_vars)):
             display.say(line)
         if setup.manager_limit:
             display.say("both programs get 1 manager, because one of them is assumed not to run with more")
@@ -237,7 +238,7 @@ class ActionModule(ControllerAction):
         display = self._progress
         overlapping = parts.can_overlap(plan, series.pending())
         why_in_turn = part_namespaces.obstacle(cluster, children) if overlapping else ""
-        for line in parts.plan_lines(plan, series.pending(), why_in_turn):
+        for line in (*parts.plan_lines(plan, series.pending(), why_in_turn), *unused.plan_notes(task_vars)):
             display.say(line)
         if self._task.check_mode:
             return {"changed": False, "green": True}
@@ -342,11 +343,11 @@ class ActionModule(ControllerAction):
         return nested.run(action, task_vars | ({"ansible_python_interpreter": python} if python else {}))
 
 
-def _parse_options(options: dict[str, object], extra_vars: dict[str, object]) -> _Options:
+def _parse_options(options: dict[str, object]) -> _Options:
     """Parse the task's options, and find the programs. Raises ResultsError."""
     kind = str(options["kind"])
     if kind == "ab":
-        _refuse_single_binary(extra_vars)
+        _refuse_single_binary()
     only_parts = parts.parse_names(options["part"]) if kind == "qualify" else ()
     runs = request.parse_runs(options["runs"])
     threshold = thresholds.parse(options["threshold"])
@@ -373,12 +374,13 @@ def _remove_abandoned(cluster: Settings) -> None:
         raise ResultsError(str(error)) from error
 
 
-def _refuse_single_binary(extra_vars: dict[str, object]) -> None:
-    """Raise ResultsError if the user named one program for both sides of an A/B comparison."""
-    for name in ("warren_load_binary", "warren_load_binary_sha256"):
-        if name in extra_vars:
-            options_instead = all_of([name.replace("warren_load", side) for side in SIDES["ab"]])
-            raise ResultsError(f"{name} has no effect here: give {options_instead} instead.")
+def _refuse_single_binary() -> None:
+    """Raise ResultsError if the user typed one program for both sides of an A/B comparison."""
+    typed = command_line.typed_names()
+    if names := sorted(typed & {"warren_load_binary", "warren_load_binary_sha256"}):
+        options = [names[0].replace("warren_load", side) for side in SIDES["ab"]]
+        advice = command_line.advice_without(names) if typed.issuperset(options) else []
+        raise ResultsError("\n".join([f"{names[0]} has no effect here: only {all_of(options)} count.", *advice]))
 
 
 def _series(kind: str, cluster: Settings, runs: int | None, identity: dict[str, object]) -> Series:

@@ -33,6 +33,7 @@ from ..plugin_utils.results.run_folders import point_latest, prepare, run_folder
 from ..plugin_utils.run.controller import describe_controller
 from ..plugin_utils.run.end import unfinished
 from ..plugin_utils.run.end.assembly import ReportOptions, assemble, with_failed_report
+from ..plugin_utils.settings import unused
 
 # Files whose names end with these suffixes are fetched from the load generator.
 FETCHED_SUFFIXES = ("journal.jsonl", "-samples.csv", "-samples.csv.gz")
@@ -59,7 +60,9 @@ class ActionModule(ControllerAction):
         }
         secrets = collect_secrets(task_vars, self._templar.template)
         inventory = command_line.inventory_sources()
-        if not self.of_killed and (command := record(inventory, ansible_compat.load_extra_vars(self._loader))):
+        extra_vars, ignored = ansible_compat.load_extra_vars(self._loader), unused.in_files(task_vars)
+        used = {name: value for name, value in extra_vars.items() if name not in ignored}  # typed, those are refused
+        if not self.of_killed and (command := record(inventory, used)):
             options["run"] = {"command": command, **options["run"]}
         problem = ""
         lines: list[Line] = []

@@ -162,6 +162,11 @@ def repeated() -> PlaybookCommand:
     return dataclasses.replace(command, options=[*command.options, *dry_run])
 
 
+def typed_names() -> set[str]:
+    """Return the variables that stand on the user's command line. Those in a file are shared with other playbooks."""
+    return {name for name in repeated().variables if not name.startswith("@")}
+
+
 def with_settings(**settings: object) -> str:
     """Return the line that repeats the user's command with more settings, which override earlier ones."""
     return repeated().setting(**settings).text()

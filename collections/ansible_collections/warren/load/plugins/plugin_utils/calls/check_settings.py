@@ -9,7 +9,7 @@ import contextlib
 import os
 import re
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
 from ansible import context
@@ -21,7 +21,7 @@ from ...module_utils.text.units import all_of
 from ..actions.framing import FramedAction, Result
 from ..ansible_glue import ansible_compat
 from ..ansible_glue.ansible_compat import DataLoader
-from ..ansible_glue.command_line import FROM_PARENT, advice_without, with_sudo
+from ..ansible_glue.command_line import FROM_PARENT, advice_without, typed_names, with_sudo
 from ..ansible_glue.variables import Variables, magic_variables
 from ..deploy import libraries
 from ..display.wording import display_path
@@ -33,10 +33,12 @@ from ..settings.clean_ups import ONLY_SELECTORS, CleanUp
 from ..settings.cluster import sandbox_network
 from ..settings.cluster.inventory import HOLLOW_GROUP, abbreviate_names
 from ..settings.declarations import (
+    ARGUMENTS,
     HOST_CREATION,
     PER_NODE_SETTINGS,
     PREFIX,
     SETTINGS,
+    SHORT_NAMES,
     VARIABLES,
     as_text,
     setting_of,
@@ -44,7 +46,7 @@ from ..settings.declarations import (
 from ..settings.evaluation import Values, source_of
 from ..settings.mistyped import SettingsProblem
 from ..settings.model import Settings
-from ..settings.public_variables import host_settings, public_variables, typed_variables
+from ..settings.public_variables import extra_variables, host_settings, public_variables
 from ..settings.values import Public, meant_setting
 from .beginning import fail
 
@@ -66,6 +68,7 @@ def check_settings(action: FramedAction, task_vars: Result, playbook: str = "", 
     if refusal := libraries.refusal(playbook):
         return fail(action, task_vars, refusal)
     problems = [SettingsProblem(error, True) for error in errors]
+    facts: dict[str, object] = {HOSTS_CREATED: True} if playbook == "hosts-up" else {}
     # Run the check on the first host only, because a user's play may import the `cluster` role on every host.
     if magic_variables(task_vars)["inventory_hostname"] == magic_variables(task_vars)["ansible_play_batch"][0]:
         check = _Check(playbook, task_vars, action._templar, action._loader)
@@ -75,13 +78,13 @@ def check_settings(action: FramedAction, task_vars: Result, playbook: str = "", 
             *account_problems,
             *check.all_problems(problems),
         ]
+        facts |= {} if check.is_in_series else {unused.IN_FILES: check.unused_in_files}
     texts = list(dict.fromkeys(problem.text for problem in problems))
     if playbook not in NEVER_REFUSED and any(problem.fatal for problem in problems):
         needless = [problem.needless for problem in problems if problem.fatal]
         advice = advice_without({name for names in needless for name in names}) if all(needless) else []
         return fail(action, task_vars, "\n".join([*texts, *advice]))
-    facts = {"ansible_facts": {HOSTS_CREATED: True}} if playbook == "hosts-up" else {}
-    return {"changed": False, "warnings": texts, **facts}
+    return {"changed": False, "warnings": texts, "ansible_facts": facts}
 
 
 def _readable(value: object) -> object:
@@ -99,13 +102,16 @@ class _Check:
         self.variables, self.context = variables, (variables, templar, loader)
         self.clean_up = CleanUp.of(variables, templar.template)
         self.public = public_variables(templar, loader, {**variables, "settings_playbook": ""})  # every setting
-        self.typed = {name: _readable(value) for name, value in typed_variables(loader, variables).items()}
+        self.extra_vars = {name: _readable(value) for name, value in extra_variables(loader, variables).items()}
+        self.typed = {name: self.extra_vars[name] for name in typed_names() if name in self.extra_vars}
+        self.unused_in_files: list[str] = []
         # A playbook with a verdict refuses to ignore these settings. A series has checked them for all its runs.
-        self.is_in_series = FROM_PARENT in self.typed
+        self.is_in_series = FROM_PARENT in self.extra_vars
         self.critical = unused.TESTED if playbook in VERDICT_PLAYBOOKS and not self.is_in_series else frozenset()
         self.has_cluster = "endpoint" in self.used
         groups = magic_variables(variables)["groups"]
         self.reader = (groups.get("generators") or ["localhost"])[0] if self.has_cluster else "localhost"
+        self.managers = groups.get("managers", [])
         hosts = [
             host for group in ("managers", "workers", HOLLOW_GROUP, "generators") for host in groups.get(group, [])
         ]
@@ -154,7 +160,7 @@ class _Check:
         if not any(problem.fatal for problem in problems):  # a value that was cut at a space is empty too
             problems += self._empty()
         if valid and not self.is_in_series and not any(problem.fatal for problem in problems):
-            problems += [*mistyped.ineffective_settings(self.typed, self.critical), *self._unused()]
+            problems += [*self._overridden(), *self._unused()]
         return problems
 
     def account_problems(self) -> list[SettingsProblem]:
@@ -177,36 +183,42 @@ class _Check:
         templates = {value for value in values if isinstance(value, str) and "{{" in value}
         referenced = {word for template in templates for word in re.findall(r"\w+", template)}
         names = {name for scope in scopes for name in scope if name not in referenced}
-        typed = {name: value for name, value in self.typed.items() if name in names}
+        extra_vars = {name: value for name, value in self.extra_vars.items() if name in names}
+        typed = self.typed.keys() & extra_vars.keys()
         given_values = {name: self.public.given(name) for name in SETTINGS}
         critical = {"binary", "endpoint"} if self.playbook == "cluster-up" else self.critical
         yield from mistyped.dropped_words(context.CLIARGS.get("extra_vars") or ())
         yield from mistyped.wrong_prefixes(names, self.used)
-        yield from mistyped.missing_prefixes(typed, given_values, self.used, critical)
-        yield from mistyped.misspelt_arguments(self.playbook, typed, names)
+        strangers = typed - set(ARGUMENTS.get(self.playbook, ()))
+        yield from mistyped.misspelt_short_names(strangers, fatal=self.playbook not in READ_ONLY_PLAYBOOKS)
+        yield from mistyped.missing_prefixes(extra_vars, typed, given_values, self.used, critical)
+        yield from mistyped.misspelt_arguments(self.playbook, extra_vars, typed, names)
         for name in sorted(self.used):
             if (variable := f"{PREFIX}{name}".upper()) in os.environ and given_values[name] is None:
                 text = f"{variable} in the environment has no effect: use -e {PREFIX}{name}=VALUE."
                 yield SettingsProblem(text, name in self.critical)
 
     def _empty(self) -> Iterator[SettingsProblem]:
-        """Report empty settings from -e, and an empty program from anywhere if the simulator would stand in for it."""
+        """Report empty typed settings, and an empty program from anywhere if the simulator would stand in for it."""
         if self.is_in_series:
             return
-        names = set(filter(setting_of, self.typed))
-        if self.critical and not self.public.get("endpoint"):
-            names |= {PREFIX + "binary"} & self.variables.keys()
+        names, scope = set(filter(setting_of, self.typed)), self.variables
+        if PREFIX + "binary" not in scope and self.managers:
+            scope = {**self.raw[self.managers[0]][0], **scope}
+        if self.critical and "binary" in self.used and not self.public.get("endpoint"):
+            names |= {PREFIX + "binary"} & scope.keys()
         values, template = {}, self.context[1].template
         for name in (name for name in names if self.public.given(setting_of(name)) is None):
             with contextlib.suppress(AnsibleError):  # it is among the errors of the lookup
-                values[name] = ansible_compat.unless_omitted(template, self.variables[name], "omitted on purpose")
+                values[name] = ansible_compat.unless_omitted(template, scope[name], "omitted on purpose")
         yield from mistyped.empty_settings(values, self.critical & set(self.used))
         if self.playbook in REPEATING_PLAYBOOKS and self._series_playbook() == "":
             yield SettingsProblem("playbook is empty: give it a value, or leave it out to test the default load.", True)
 
     def _build_beside_endpoint(self) -> Iterator[SettingsProblem]:
-        """Report a build that the run would not test. With -e, an endpoint replaces the inventory's build."""
-        replaces_build = f"{PREFIX}endpoint" in self.typed and f"{PREFIX}binary" not in self.typed
+        """Report a build that the run would not test. An endpoint replaces a build that was given less directly."""
+        scopes = (self.typed, self.extra_vars)
+        replaces_build = any(f"{PREFIX}endpoint" in scope and f"{PREFIX}binary" not in scope for scope in scopes)
         has_both = self.public.get("endpoint") and self.public.get("binary") and "binary" in self.used
         if self.critical and has_both and not replaces_build:
             yield SettingsProblem(
@@ -221,7 +233,7 @@ class _Check:
         for host, settings in self.hosts.items():
             read = set(self.used) & (unused.ALL if host == self.reader else PER_NODE_SETTINGS)
             for name, value in sorted(settings.items()):
-                if value != self.public.given(name) and PREFIX + name not in self.typed:
+                if value != self.public.given(name) and PREFIX + name not in self.extra_vars:
                     public = Public({PREFIX + name: value}, VARIABLES)
                     if name in read:
                         public.get(name)
@@ -274,7 +286,7 @@ class _Check:
 
     def _conflicting_totals(self) -> Iterator[SettingsProblem]:
         """Report hosts whose `warren_load_workers`, the total number of simulated workers, differs from this host's."""
-        if self.playbook not in WORKER_STARTING_PLAYBOOKS or f"{PREFIX}workers" in self.typed:
+        if self.playbook not in WORKER_STARTING_PLAYBOOKS or f"{PREFIX}workers" in self.extra_vars:
             return
         total = str(self.hosts[self.reader].get("workers"))
         fleets = magic_variables(self.variables)["groups"].get(HOLLOW_GROUP, [])
@@ -296,17 +308,23 @@ class _Check:
         if has_real_workers and has_binary and self.playbook in WORKER_STARTING_PLAYBOOKS:
             yield from (SettingsProblem(error, True) for error in sandbox_network.machine_errors())
 
+    def _overridden(self) -> Iterator[SettingsProblem]:
+        for variable in (name for name in mistyped.overridden_short_names(self.extra_vars) if name in self.typed):
+            text = f"{variable} has no effect: {SHORT_NAMES[variable]} is also given with -e. Use only that name."
+            yield SettingsProblem(text, setting_of(variable) in self.critical)
+
     def _unused(self) -> Iterator[SettingsProblem]:
         """Report each setting that has no effect."""
         given = {
             name: variable
-            for variable in self.typed
+            for variable in self.extra_vars
             if (name := setting_of(variable)) and self.public.given(name) is not None
         }
         if self.variables.get(HOSTS_CREATED) and self.playbook != "hosts-up":
             given = {name: variable for name, variable in given.items() if name not in HOST_CREATION}
         reasons = [*unused.unused_by_playbook(self.playbook, self.public.get("provider"))]
-        needed = {name for name in given.keys() & self.critical if unused.asks_for_test(name, self.public)}
+        typed = {name: variable for name, variable in given.items() if name in map(setting_of, self.typed)}
+        needed = {name for name in typed.keys() & self.critical if unused.asks_for_test(name, self.public)}
         if self.has_cluster:
             settings = self.hosts[self.reader].items()
             changes = {} if self.clean_up else {name: value for name, value in settings if name not in given}
@@ -322,17 +340,23 @@ class _Check:
             needless = tuple(refused.values())
             yield from (SettingsProblem(text, True, needless) for text in unused.warnings(refused, reasons))
             yield from map(
-                SettingsProblem, unused.warnings({name: given[name] for name in given.keys() - refused}, reasons)
+                SettingsProblem, unused.warnings({name: given[name] for name in typed.keys() - refused}, reasons)
             )
+        shared = given.keys() - typed.keys()
+        used = shared - {name for names, _why in reasons for name in names} - set(self._unused_by_steps(shared))
+        self.unused_in_files = sorted(
+            variable
+            for variable in filter(setting_of, self.extra_vars.keys() - self.typed.keys())
+            if setting_of(variable) not in used or variable in mistyped.overridden_short_names(self.extra_vars)
+        )
         for name, value in self.hosts["localhost"].items():
             if name in SETTINGS and name not in given and value != self.public.given(name):
                 yield SettingsProblem(
                     f"{PREFIX}{name} in the inventory has no effect, because the playbook sets it. To change it, use "
                     "-e."
                 )
-        managers = magic_variables(self.variables)["groups"].get("managers", [])
         for name in () if self.playbook in READ_ONLY_PLAYBOOKS else sorted(set(self.used) - given.keys()):
-            for text in unused.misplaced_warnings(self.hosts, self.reader, managers, [name]):
+            for text in unused.misplaced_warnings(self.hosts, self.reader, self.managers, [name]):
                 yield SettingsProblem(text, name in self.critical)
 
     def _unused_by_cluster(self, cluster: Settings) -> unused.Reasons:
@@ -351,6 +375,13 @@ class _Check:
         if scenario and self.playbook in REPEATING_PLAYBOOKS:  # a load test checks its steps in its stage `check`
             names = [name for name in SETTINGS if any(selection.unused_setting_warnings(scenario, [name]))]
             yield names, f"scenario {scenario.name} does not use it."
+
+    def _unused_by_steps(self, names: Iterable[str]) -> Iterator[str]:
+        """Yield the settings that no step of a load test uses. Its stage `check` refuses the typed ones."""
+        for name in names if self.playbook == "run" else ():
+            scenario, from_file = cluster_lookup.scenario(*self.context), not self.variables.get("load_scenario", True)
+            if any(selection.unused_setting_warnings(scenario, [name], from_file=from_file)):
+                yield name
 
     def _scenario(self, cluster: Settings) -> scenario_files.Scenario | None:
         """Return the scenario of the load test or of the series' runs. That of a user's own load is not known yet."""

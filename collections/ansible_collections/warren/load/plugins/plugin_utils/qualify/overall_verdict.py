@@ -14,7 +14,6 @@ from ...module_utils.judge.conclusion import decide, worst_first
 from ...module_utils.judge.model import RunVerdict
 from ...module_utils.text.units import all_of, pluralize
 from ..measure.faults.write_check import met_deletes
-from ..report.command import repeating
 from ..report.model import Problem
 from ..results.model import RunCommand, program_of
 from ..series.record import Series
@@ -23,7 +22,7 @@ from .failures import failures
 from .machine_needs import named
 from .part_problems import by_cause, merged, of_part, with_one_command
 from .part_results import PartResult, no_cluster_came_up, read_part, spoiled_parts
-from .parts import POWER_CUT, Qualification
+from .parts import POWER_CUT, Qualification, command_for
 from .scores import FAILED, KNOWN_DEFECT, NOT_TESTED, PASSED, RowState, Score, scores
 
 WORST_NAMED = 3
@@ -64,7 +63,7 @@ def _with_way_out(part: PartResult, parts: Sequence[PartResult], recorded: RunCo
     remaining = [other.name for other in parts if not other.host_error]
     if not remaining:
         return part
-    command = repeating(recorded, part=",".join(remaining))
+    command = command_for(remaining, recorded)
     problems = [
         dataclasses.replace(problem, advice="To run only the other parts", command=command) for problem in part.problems
     ]

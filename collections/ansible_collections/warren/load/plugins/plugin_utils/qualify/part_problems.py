@@ -10,12 +10,11 @@ import typing as t
 from collections.abc import Iterator, Sequence
 
 from ...module_utils.text.units import all_of
-from ..report.command import repeating
 from ..report.model import Problem
 from ..report.wording import sentence
 from ..results.model import RunCommand
 from .part_results import PartResult
-from .parts import HYBRID, LOAD, SERVICES, WORKER
+from .parts import HYBRID, LOAD, SERVICES, WORKER, command_for
 
 # For a part that fails alone: the part that differs least from it, and how.
 _CONTROLS = {
@@ -66,7 +65,7 @@ def _led_by(signs: frozenset[str], problem: Problem) -> Problem:
 
 def of_part(problem: Problem, part: str, command: RunCommand) -> Problem:
     """Return a copy of the problem with the part's name in its title, and with the command that repeats the part."""
-    return dataclasses.replace(problem, title=f"{part}: {problem.title}", repeat=repeating(command, part=part))
+    return dataclasses.replace(problem, title=f"{part}: {problem.title}", repeat=command_for([part], command))
 
 
 def merged(parts: Sequence[PartResult], causes: Sequence[Sequence[Shown]], command: RunCommand) -> Iterator[Problem]:

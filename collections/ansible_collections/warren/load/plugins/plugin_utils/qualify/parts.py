@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import heapq
 import typing as t
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 from ansible.template import Templar
@@ -27,6 +27,8 @@ from ..phases.base import Span
 from ..phases.timing import span_text
 from ..plan import scenario_files
 from ..plan.plan import Plan
+from ..report.command import repeating
+from ..results.model import RunCommand
 from ..results.results_error import ResultsError
 from ..run import cluster_lookup
 from ..run.run import Run
@@ -35,7 +37,7 @@ from ..series.display import PART_WIDTH
 from ..series.migration import StoredPlan
 from ..series.record import Series
 from ..settings import unused
-from ..settings.declarations import PREFIX, SETTINGS
+from ..settings.declarations import PREFIX, SETTINGS, setting_of
 from ..settings.model import Settings
 from ..settings.public_variables import public_variables
 from ..settings.values import truncated_text
@@ -70,6 +72,7 @@ WORKER_LOAD: dict[str, object] = {
     "worker_kind": "real",
 }
 NOT_FOR_THE_WORKER = ("services_file", "image", "image_archive", "image_pull", "repairs", "clock_factor")
+SIZES = ("scale", "services", "replicas", "services_file")  # only the part `load` uses the user's
 SANDBOX_WORKERS = 2
 # A global service that gains one node per scheduler cycle misses this deadline on so many workers. With more of them,
 # the heartbeats of v1.6.0 come close to the commits that it can make.
@@ -162,6 +165,17 @@ class Qualification:
         return self.untestable.get(defect, LEFT_OUT)
 
 
+def typed_sizes(variables: Iterable[str]) -> list[str]:
+    return sorted(name for name in variables if setting_of(name) in SIZES)
+
+
+def command_for(names: Sequence[str], recorded: RunCommand) -> str:
+    """Return the command that repeats some parts of a scorecard, without the sizes that they would refuse."""
+    return repeating(
+        recorded, () if LOAD in names else typed_sizes(recorded.get("variables", ())), part=",".join(names)
+    )
+
+
 def parse_names(value: object) -> tuple[str, ...]:
     """Return the chosen parts in the plan's order. ``value`` is a list, or names with commas. Raises ResultsError."""
     if value in (None, ""):
@@ -230,6 +244,9 @@ class Planner:
         if resumed and chosen != (begun := resumed.order()) and set(begun) <= {*settings, *known.DEFECTS}:
             message = f"{resumed.folder.name} was begun with the {named(begun)}. To resume it"
             raise ResultsError(shell.with_command(message, command_line.with_settings(part=",".join(begun))))
+        if (sizes := typed_sizes(command_line.typed_names())) and LOAD not in chosen and not resumed:
+            refusal = f"{all_of(sizes)} would have no effect: only the part {LOAD} takes its size from the settings."
+            raise ResultsError("\n".join([refusal, *command_line.advice_without(sizes)]))
         if needs := {name: need for name in chosen if (need := self._need(name, settings[name]))}:
             remaining = [name for name in chosen if name not in needs]
             raise ResultsError(machine_needs.refusal(needs, remaining, resumes=resumed is not None))

@@ -103,9 +103,11 @@ def _as_record(typed: shell.PlaybookCommand, run_settings: dict[str, object]) ->
     return recorded
 
 
-def repeating(recorded: RunCommand, **variables: object) -> str:
-    """Return the shell command that repeats a result of record_typed() from here, with more variables."""
-    return _from_record(recorded).setting(**variables).text(sudo=recorded.get("root") or None)
+def repeating(recorded: RunCommand, without: t.Collection[str] = (), **variables: object) -> str:
+    """Return the shell command that repeats a result of record_typed() from here, with other variables."""
+    original = _from_record(recorded)
+    kept = {name: value for name, value in original.variables.items() if name not in without}
+    return dataclasses.replace(original, variables=kept).setting(**variables).text(sudo=recorded.get("root") or None)
 
 
 def command(run: RunInfo) -> str:

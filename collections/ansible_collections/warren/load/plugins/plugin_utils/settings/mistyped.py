@@ -13,12 +13,14 @@ import typing as t
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from pathlib import Path
 
+from ...module_utils.text.units import all_of
 from ..ansible_glue.ansible_compat import split_args
 from ..paths import COLLECTION
 from .declarations import ARGUMENTS, PREFIX, SETTINGS, SHORT_NAMES, setting_of
-from .values import EMPTY, closest, name_hint
+from .values import EMPTY, OWN_VARIABLE, closest, name_hint
 
 _GATES = ("gate", "threshold", "playbook", "runs", "part")
+_IF_YOUR_OWN = f"If it is your own variable, {OWN_VARIABLE}"
 
 
 class SettingsProblem(t.NamedTuple):
@@ -42,38 +44,55 @@ def wrong_prefixes(variables: Iterable[str], used_settings: Collection[str]) -> 
                 break
 
 
+def misspelt_short_names(typed: Iterable[str], *, fatal: bool) -> Iterator[SettingsProblem]:
+    """Report typed variables that resemble the short name of a setting, or are another playbook's argument."""
+    for variable in sorted(name for name in typed if not setting_of(name) and closest(name, SHORT_NAMES, 0.8)):
+        if playbooks := [f"{name}.yml" for name, arguments in ARGUMENTS.items() if variable in arguments]:
+            yield SettingsProblem(f"{variable} has no effect: it is for {all_of(playbooks)}.", fatal, (variable,))
+        else:
+            hint = name_hint(variable, SHORT_NAMES, prefix="")
+            yield SettingsProblem(f"There is no variable {variable}: {hint} {_IF_YOUR_OWN}", fatal)
+
+
 def missing_prefixes(
-    typed: Mapping[str, object],
+    extra_vars: Mapping[str, object],
+    typed: Collection[str],
     current_values: Mapping[str, object],
     used_settings: Collection[str],
     critical: Collection[str],
 ) -> Iterator[SettingsProblem]:
     """Report -e variables that look like a setting without the prefix `warren_load_`.
 
-    Such a variable may be an unrelated user variable, so the problem is fatal only for the ``critical`` settings, and
-    only if -e does not give the setting too.
-    ``typed`` holds the -e variables, and ``current_values`` holds the current values of the settings.
+    The problem is fatal only for the ``critical`` settings, and only if -e does not give the setting too.
+    A variable that is not ``typed`` is the user's own, unless it names the build.
     """
-    # Skip misspelt short names of settings, because the `cluster` lookup already rejects them.
-    for variable in sorted(name for name in typed if not (name.startswith(PREFIX) or closest(name, SHORT_NAMES, 0.8))):
+    for variable in sorted(name for name in extra_vars if not (setting_of(name) or name.startswith(PREFIX))):
         bare_name = re.sub(r"^(warren|wl)_", "", "_".join(_words(variable)))
         name = bare_name if bare_name in SETTINGS else closest(bare_name, SETTINGS, 0.83)
-        if name in used_settings and str(typed[variable]) != str(current_values[name]):
-            fatal = name in critical and name not in map(setting_of, typed)
-            yield SettingsProblem(f"{variable} is not a setting: {name_hint(bare_name)}", fatal)
+        is_meant = not closest(variable, SHORT_NAMES, 0.8) if variable in typed else bare_name == "binary"
+        if is_meant and name in used_settings and str(extra_vars[variable]) != str(current_values[name]):
+            fatal = name in critical and name not in map(setting_of, extra_vars)
+            yield SettingsProblem(f"{variable} is not a setting: {name_hint(bare_name)} {_IF_YOUR_OWN}", fatal)
 
 
-def misspelt_arguments(playbook: str, typed: Collection[str], variables: Collection[str]) -> Iterator[SettingsProblem]:
-    """Report likely misspellings of playbook arguments and of the variables of host provisioning roles."""
-    candidates = [(variable, ARGUMENTS.get(playbook, ()), 0.65) for variable in typed if not setting_of(variable)]
+def misspelt_arguments(
+    playbook: str, extra_vars: Collection[str], typed: Collection[str], variables: Collection[str]
+) -> Iterator[SettingsProblem]:
+    """Report likely misspellings of playbook arguments and of the variables of host provisioning roles.
+
+    One that is not ``typed`` may be the user's own, so it gets a warning, and only if it would decide the exit code.
+    """
+    candidates = [(variable, ARGUMENTS.get(playbook, ()), 0.65) for variable in extra_vars if not setting_of(variable)]
     for defaults in Path(COLLECTION, "roles").glob("*_hosts/defaults/main.yml") if playbook == "hosts-up" else ():
         names = tuple(re.findall(r"^(\w+):", defaults.read_text(encoding="utf-8"), re.MULTILINE))
         candidates += [(name, names, 0.92) for name in variables if name.startswith(defaults.parent.parent.name)]
     for variable, names, cutoff in sorted(candidates):
         if variable not in names and (suggestion := closest(variable.lower().removeprefix(PREFIX), names, cutoff)):
-            yield SettingsProblem(
-                f"{variable} has no effect: did you mean {suggestion}?", _hides_gate(variable, suggestion, typed)
-            )
+            hides_gate = _hides_gate(variable, suggestion, extra_vars)
+            is_shared = variable in extra_vars and variable not in typed and names == ARGUMENTS.get(playbook)
+            if not is_shared or (hides_gate and not any(variable in others for others in ARGUMENTS.values())):
+                text = f"{variable} has no effect: did you mean {suggestion}?"
+                yield SettingsProblem(text, hides_gate and not is_shared)
 
 
 def _hides_gate(variable: str, suggestion: str, typed: Iterable[str]) -> bool:
@@ -87,8 +106,11 @@ def _hides_gate(variable: str, suggestion: str, typed: Iterable[str]) -> bool:
 
 
 def empty_settings(values: Mapping[str, object], critical: Collection[str]) -> Iterator[SettingsProblem]:
-    """Report the settings whose evaluated values are empty, as after a mistake in a shell variable's name."""
-    for variable in sorted(name for name, value in values.items() if value in EMPTY):
+    """Report the settings whose evaluated values are empty, as after a mistake in a shell variable's name.
+
+    An empty list of repairs is the true one for v1.6.0.
+    """
+    for variable in sorted(name for name, value in values.items() if value in EMPTY and setting_of(name) != "fixed"):
         if setting_of(variable) in critical:
             default = "the simulator" if setting_of(variable) == "binary" else "the default"
             yield SettingsProblem(f"{variable} is empty: give it a value, or leave it out to test {default}.", True)
@@ -96,17 +118,12 @@ def empty_settings(values: Mapping[str, object], critical: Collection[str]) -> I
             yield SettingsProblem(f"{variable} is empty, which counts as not given.")
 
 
-def ineffective_settings(typed: Mapping[str, object], critical: Collection[str] = ()) -> Iterator[SettingsProblem]:
-    """Report -e settings that are given under both their short and their full name."""
-    for variable in sorted(filter(setting_of, typed)):
-        full_name = SHORT_NAMES.get(variable, variable)
-        values = typed[variable], typed.get(full_name)
+def overridden_short_names(extra_vars: Mapping[str, object]) -> Iterator[str]:
+    """Yield the short names that -e also gives under their full name, which takes precedence."""
+    for variable, full_name in sorted(SHORT_NAMES.items()):
+        values = extra_vars.get(variable), extra_vars.get(full_name)
         if not any(value in EMPTY for value in values) and str(values[0]) != str(values[1]):
-            yield SettingsProblem(
-                f"{variable} has no effect: {full_name} is also given with -e, and takes precedence. "
-                "Give only one of them.",
-                setting_of(variable) in critical,
-            )
+            yield variable
 
 
 def dropped_words(options: Iterable[str]) -> Iterator[SettingsProblem]:

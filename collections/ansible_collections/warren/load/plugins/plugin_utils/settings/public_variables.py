@@ -14,8 +14,8 @@ from ansible.errors import AnsibleError
 from ansible.template import Templar
 
 from ...module_utils.text import untrusted
-from ..ansible_glue.ansible_compat import DataLoader, load_extra_vars, unless_omitted
-from ..ansible_glue.variables import Variables
+from ..ansible_glue.ansible_compat import DataLoader, load_extra_vars, raw_host_vars, unless_omitted
+from ..ansible_glue.variables import Variables, magic_variables
 from . import evaluation
 from .clean_ups import CleanUp
 from .declarations import AB_ARGUMENTS, LATENCY_PLAN, PREFIX, SHORT_NAMES, VARIABLES
@@ -23,6 +23,8 @@ from .values import EMPTY, Public
 
 _LATENCY_PLAN = {PREFIX + name for name in LATENCY_PLAN}
 SERIES_ARGUMENTS = (*AB_ARGUMENTS, "part")
+BUILD = ("binary", "binary_sha256")
+type _Source = tuple[str, Variables, t.Callable[[object], object]]  # a variable, its scope, and how to template it
 PYTHON = "ansible_python_interpreter"
 # Ansible options that break a run and that a play cannot override, as (constant name, ansible.cfg key, reason).
 INCOMPATIBLE_OPTIONS = (
@@ -31,7 +33,7 @@ INCOMPATIBLE_OPTIONS = (
 )
 
 
-def typed_variables(loader: DataLoader, variables: Variables) -> dict[str, object]:
+def extra_variables(loader: DataLoader, variables: Variables) -> dict[str, object]:
     """Return the variables given with -e. During a series, the arguments of its playbook are excluded."""
     excluded = SERIES_ARGUMENTS if "load_series" in variables else ()
     return {name: value for name, value in load_extra_vars(loader).items() if name not in excluded}
@@ -49,7 +51,7 @@ def public_variables(
     The variables override the scenario's ``defaults``, and a step's ``changes`` override both. The keys of ``defaults``
     and ``changes`` have no `warren_load_` prefix.
     """
-    extra_vars = typed_variables(loader, variables)
+    extra_vars = extra_variables(loader, variables)
     user_values, template_errors = {}, []
     evaluated = evaluation.Values.of(variables)
     names = evaluation.setting_names(variables, extra_vars)
@@ -57,9 +59,10 @@ def public_variables(
         read = functools.partial(evaluated.get, scope=variables, template=templar.template)
         names = [name for name in names if clean_up.sees(name, functools.partial(read, name))]
         extra_vars = {name: extra_vars[name] for name in names if name in extra_vars}
-    for name in names:
+    sources = {name: (name, variables, templar.template) for name in names}
+    for name, source in (sources | ({} if clean_up else _sources_of_build(variables, templar))).items():
         try:
-            user_values[name] = evaluated.get(name, variables, templar.template)
+            user_values[name] = evaluated.get(*source)
         except AnsibleError as error:
             reason = untrusted.sanitise_line(error.message).rstrip(".")
             template_errors.append(f"{name} cannot be resolved ({reason}): correct its value, or leave it out.")
@@ -90,6 +93,21 @@ def public_variables(
         if (value := constants.config.get_config_value(option))
     )
     return public
+
+
+def _sources_of_build(variables: Variables, templar: Templar) -> dict[str, _Source]:
+    """Return where a host finds the build, if not in its own settings.
+
+    The series ab.yml plans with its base. A host without a build has that of the first manager.
+    """
+    if variables.get("load_series") == "ab":
+        scope = {"base_binary": "", "base_binary_sha256": "", **variables}
+        return {PREFIX + name: (f"base_{name}", scope, templar.template) for name in BUILD}
+    magic = magic_variables(variables)
+    if PREFIX + "binary" in variables or not (magic.get("hostvars") and magic.get("groups", {}).get("managers")):
+        return {}
+    raw, template = raw_host_vars(magic["hostvars"], magic["groups"]["managers"][0])
+    return {name: (name, raw, template) for name in (PREFIX + name for name in BUILD) if name in raw}
 
 
 def host_settings(

@@ -9,9 +9,13 @@ Settings that no step of a scenario uses are reported by plan/selection.py inste
 from __future__ import annotations
 
 import re
+import typing as t
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
 from ...module_utils.api.known_defects import OF_HOLLOW_WORKERS
+from ..ansible_glue.ansible_compat import set_facts_of
+from ..ansible_glue.command_line import FROM_PARENT
+from ..ansible_glue.variables import Variables, controller_of, magic_variables
 from .cluster.addresses import MANAGER_ADDRESS_SETTINGS
 from .cluster.inventory import abbreviate_names
 from .declarations import HOST_CREATION, PER_HOST, PER_NODE_SETTINGS, PREFIX, SETTINGS, in_sections
@@ -71,9 +75,21 @@ FAULT_KINDS = {
     "slow_disk": ("fault_disk_rate", "fault_disk_iops"),
 }
 CONFUSED_WITH = {"manager_hosts": "managers", "worker_hosts": "workers"}  # maps a setting to the one it is mistaken for
+IN_FILES = "_load_unused_in_files"  # a fact of the controller: the settings from -e @FILE that have no effect
 
 Reasons = Iterable[tuple[Collection[str], str]]
 """Pairs of setting names and the reason why those settings have no effect."""
+
+
+def in_files(variables: Variables) -> list[str]:
+    """Return the settings in files of variables that have no effect. A run of a series has those of the series."""
+    facts = set_facts_of(magic_variables(variables).get("hostvars") or {}, controller_of(variables))
+    given_by_series = t.cast(list[str], variables.get(FROM_PARENT, []))
+    return [name for name in t.cast(list[str], facts.get(IN_FILES, [])) if name not in given_by_series]
+
+
+def plan_notes(variables: Variables) -> list[str]:
+    return [f"Not used here: {', '.join(names)}."] if (names := in_files(variables)) else []
 
 
 def asks_for_test(name: str, public: Public) -> bool:
@@ -105,7 +121,7 @@ def unused_by_cluster(
     """Yield the settings that have no effect on this kind of cluster or run, with the reason."""
     yield from _unused_start_settings(cluster, playbook)
     yield from _unused_simulation_settings(cluster, may_add_workers)
-    yield from _unused_worker_settings(cluster)
+    yield from _unused_worker_settings(cluster, playbook)
     if cluster["tls"] == "plaintext":
         yield ("tls_name",), "the API does not use TLS."
     if playbook == "run" and not cluster["profile"]:
@@ -160,7 +176,7 @@ def _unused_simulation_settings(cluster: Settings, may_add_workers: bool) -> Rea
         yield ["heartbeats"], "there are no hollow workers."
 
 
-def _unused_worker_settings(cluster: Settings) -> Reasons:
+def _unused_worker_settings(cluster: Settings, playbook: str) -> Reasons:
     """Yield the unused settings among those for worker hosts and their containers."""
     if cluster["simulated"] and cluster["sandbox"]:
         yield ["worker_kind"], f"the simulator has only hollow workers. Give a Warren program in {PREFIX}binary."
@@ -172,7 +188,10 @@ def _unused_worker_settings(cluster: Settings) -> Reasons:
     # Any host of a cluster that we did not start may turn out to run containers.
     if cluster["ours"] and not (cluster["container_hosts"] or cluster["_network"]["workers"]):
         real_worker_settings = ("install_runtime", "image_archive", "image_pull", "container_memory", "left_containers")
-        yield real_worker_settings, "no host of the inventory runs a real worker."
+        if playbook == "qualify" and cluster["_embedded"] and cluster["binary"]:
+            yield ("image_archive", "image_pull"), "the parts with real workers have an image of their own."
+        else:
+            yield real_worker_settings, "no host of the inventory runs a real worker."
     if cluster["endpoint"]:
         yield ("image_pull", "left_containers"), f"with {PREFIX}endpoint, hosts are only read."
 
@@ -211,6 +230,7 @@ def misplaced_warnings(
 
     ``hosts`` maps each host to its settings. ``reader`` is the host from which cluster-wide settings are read.
     """
+    has_build = any("binary" in hosts.get(host, {}) for host in (reader, *list(managers)[:1]))
     for name in sorted(used_settings):
         hosts_with_it = [host for host, settings in hosts.items() if name in settings]
         # localhost has the value of the group all, which the reader may override.
@@ -219,10 +239,11 @@ def misplaced_warnings(
             host_names = abbreviate_names(hosts_with_it)
             yield f"{PREFIX}{name} has no effect on {host_names}: set it for hosts of the group managers."
         # Per-node settings may differ between hosts. So may the Warren binary, because hosts may need different builds.
-        elif name in PER_NODE_SETTINGS or (name == "binary" and reader in hosts_with_it):
+        elif name in PER_NODE_SETTINGS or (name in ("binary", "binary_sha256") and has_build):
             continue
         elif differing_hosts := [host for host in hosts_with_it if str(hosts[host][name]) not in expected]:
+            place = "the first manager" if name == "binary" else f"the load generator ({reader})"
             yield (
-                f"{PREFIX}{name} is set for {abbreviate_names(differing_hosts)}, but only the value of {reader} is "
-                "used: set it for the group all, or with -e."
+                f"{PREFIX}{name} is set for {abbreviate_names(differing_hosts)}, but it is read only on {place}: "
+                "set it for the group all, or with -e."
             )

@@ -15,6 +15,7 @@ from .declarations import ARGUMENTS, PREFIX, SETTINGS, SHORT_NAMES, as_text, set
 from .declared import BoolName, FloatName, IntName, ListName, OptionalFloatName, OptionalIntName, TextName
 
 EMPTY = (None, "", "None")
+OWN_VARIABLE = "set it in the inventory instead."
 MAX_SHOWN_LENGTH = 100  # maximum characters of a value in a message
 # Factories for the empty value of an unset setting without a default, by type. Other types get None.
 UNSET = {"boolean": bool, "list": list, "text": str}
@@ -32,6 +33,7 @@ class Public:
         self, values: t.Mapping[str, object], known: t.Collection[str] = (), extra_var_names: t.Collection[str] = ()
     ) -> None:
         self._values = {name: value for name, value in values.items() if value not in EMPTY}
+        self._short_names: dict[str, str] = {}  # by the setting to which each gave its value
         # Accept short names only from -e, because unrelated group variables may be called `services` or `profile`.
         for short_name, name in SHORT_NAMES.items():
             if (
@@ -39,9 +41,9 @@ class Public:
                 and short_name in self._values
                 and not (name in extra_var_names and name in self._values)
             ):
-                self._values[name] = self._values[short_name]
+                self._values[name], self._short_names[name] = self._values[short_name], short_name
         self.scenario_defaults: t.Collection[str] = ()  # the variables that only a scenario sets
-        self.misspellings = list(_misspelling_errors(values, known, extra_var_names)) if known else []
+        self.misspellings = list(_misspelling_errors(values, known)) if known else []
         self.errors: list[str] = list(self.misspellings)
 
     def given(self, name: str) -> object:
@@ -91,7 +93,9 @@ class Public:
 
     def record_invalid(self, name: str, value: object, remedy: str) -> None:
         """Record an error that quotes the setting's invalid value and says how to fix it."""
-        self.errors.append(f"{PREFIX}{name} is {truncated_text(value)!r}: {remedy}.")
+        short_name = self._short_names.get(PREFIX + name)
+        hint = f" If {short_name} is your own variable, {OWN_VARIABLE}" if short_name else ""
+        self.errors.append(f"{PREFIX}{name} is {truncated_text(value)!r}: {remedy}.{hint}")
 
 
 def truncated_text(value: object) -> str:
@@ -120,13 +124,8 @@ def name_hint(name: str, names: t.Iterable[str] = SETTINGS.keys(), prefix: str =
     return f"this command lists all of them: {shell.ansible('doc', '-t', 'role', 'warren.load.cluster')}"
 
 
-def _misspelling_errors(
-    values: t.Iterable[str], known_names: t.Collection[str], extra_var_names: t.Iterable[str]
-) -> t.Iterator[str]:
-    """Yield an error for each unknown `warren_load_*` variable, and for each misspelt short name of a setting."""
+def _misspelling_errors(values: t.Iterable[str], known_names: t.Collection[str]) -> t.Iterator[str]:
+    """Yield an error for each unknown `warren_load_*` variable."""
     for name in sorted(name for name in values if name.startswith(PREFIX) and name not in known_names):
         # Compare the names without `warren_load_`, because the shared prefix would make all names look similar.
         yield f"There is no variable {name}: {name_hint(name.removeprefix(PREFIX).lower())}"
-    for name in sorted(name for name in extra_var_names if not name.startswith(PREFIX) and name not in SHORT_NAMES):
-        if closest(name, SHORT_NAMES, 0.8):
-            yield f"There is no variable {name}: {name_hint(name, SHORT_NAMES, prefix='')}"

@@ -105,9 +105,10 @@ def _check_task_files(scenario: Scenario, host: StageHost, *, side_by_side: bool
 
 
 def _check_unused_input(run: Run, scenario: Scenario, host: StageHost) -> None:
-    """Refuse the -e settings and the entries of the user's files that ask for a test which this run would not do."""
+    """Refuse the typed settings and the entries of the user's files that ask for a test which this run would not do."""
     # The parts of a scorecard share the user's settings, and each uses only some of them.
     typed = set() if _is_part(run) else cluster_lookup.extra_var_settings(*run.variables.context)
+    typed &= set(map(setting_of, command_line.typed_names()))
     raw_variables, templar, loader = run.variables.context
     public = public_variables(templar, loader, raw_variables)
     unused_in_scenario = functools.partial(
@@ -119,7 +120,7 @@ def _check_unused_input(run: Run, scenario: Scenario, host: StageHost) -> None:
     with contextlib.suppress(ObjectiveError):  # an invalid objectives file is reported later, with other problems
         user_changes, judge_as = run.objective_changes or [], run.scenario["judge_as"]
         merged_objectives = merge_objectives(run.objectives, user_changes)
-        if "objectives_file" in typed:  # the file of an inventory may serve many playbooks
+        if "objectives_file" in typed:  # a file in shared configuration may serve many playbooks
             errors += objectives_file.unjudged_change_errors(user_changes, merged_objectives, judge_as)
         all_changes = [*run.scenario["objectives"], *user_changes]
         warnings += objectives_file.unused_change_warnings(
@@ -131,7 +132,7 @@ def _check_unused_input(run: Run, scenario: Scenario, host: StageHost) -> None:
         errors += services_file.unused_entry_errors(text, path, run.sizes["services"], typed)
     if errors or refused:
         variables = [name for name in command_line.repeated().variables if setting_of(name) in refused]
-        advice = command_line.advice_without(variables) if len(variables) >= len(refused) and not errors else []
+        advice = [] if errors else command_line.advice_without(variables)
         raise StageError("\n".join([*errors, *unused_in_scenario(refused), *advice]))
     for warning in warnings:
         host.warn(warning)

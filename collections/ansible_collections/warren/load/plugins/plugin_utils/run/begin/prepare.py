@@ -25,6 +25,7 @@ from ...results.model import TestedProgram
 from ...results.plain_data import plain
 from ...results.results_error import ResultsError
 from ...results.run_folders import run_folder
+from ...settings import unused
 from ..collected_measurements import CollectedMeasurements
 from ..end import run_notes
 from ..load import faults, generators
@@ -230,6 +231,7 @@ def _notes(run: Run) -> list[str]:
     settings, preflight = run.settings, run.state.preflight
     plan_notes = [
         *settings.get("_notes", []),
+        *unused.plan_notes(run.variables.context[0]),
         *tested_nodes.warnings(run.tested["reports"]),
         *foreign_services.warnings(run),
         *run_notes.foreign_service_notes(run.settings, run.state, run.marks),

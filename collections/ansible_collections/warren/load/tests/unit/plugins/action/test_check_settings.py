@@ -113,7 +113,7 @@ def check(load):
         (f"{REAL} warren_load_endpoint=127.0.0.1:1", "refused: warren_load_binary would not be tested"),
         ("warren_load_endpoint=", "refused: warren_load_endpoint is empty"),
         ("services_file=", "refused: services_file is empty"),
-        ("warren_load_fixed={{ lookup('env', 'NO_SUCH_VARIABLE') }}", "refused: warren_load_fixed is empty"),
+        ("services={{ lookup('env', 'NO_SUCH_VARIABLE') }}", "refused: services is empty"),
         ("resume=", "warning: resume is empty"),
         ("warren_load_worker_kind=real", "refused: warren_load_worker_kind has no effect: the simulator has only"),
         ("warren_load_netns_latency=5", "refused: warren_load_netns_latency has no effect"),
@@ -229,7 +229,7 @@ def test_settings_that_need_another(check):
         (
             "managers",
             "warren_load_services=7",
-            "refused: warren_load_services is set for m1, m2, m3, but only the value of g",
+            "refused: warren_load_services is set for m1, m2, m3, but it is read only on the load generator (g)",
         ),
         ("managers", "warren_load_api_adress=x", "refused: In the variables of m1, m2, m3: There is no variable"),
         ("managers", "warren_laod_api_address=x", "refused: There is no variable warren_laod_api_address"),
@@ -464,3 +464,87 @@ def test_a_clean_up_must_know_what_to_remove(clean_up, playbook, option, invento
 def test_every_play_of_a_clean_up_names_it(playbook):
     plays = DataLoader().load_from_file(f"{COLLECTION}/playbooks/{playbook}.yml")
     assert {play["vars"]["settings_playbook"] for play in plays} == {playbook.replace("_", "-")}
+
+
+@pytest.fixture
+def shared(tmp_path):
+    """Writes a file of variables, and returns the option that names it."""
+
+    def write(*lines):
+        (tmp_path / "vars.yml").write_text("\n".join(lines))
+        return f"@{tmp_path}/vars.yml"
+
+    return write
+
+
+OTHERS_SETTINGS = ("warren_load_hold: 1h", "budget: 20m", "warren_load_image_archive: /a.tar", "warren_load_spot: true")
+OWN_VARIABLES = ("image: debian", "service: billing", "endpoint: x", "port: 1", "runs: 12", "run: x", "worker: 1")
+
+
+@pytest.mark.parametrize("playbook", ["run", "qualify", "repeat", "cluster-up", "cluster-down", "history"])
+def test_a_file_may_hold_other_playbooks_settings_and_the_users_variables(check, shared, playbook):
+    assert check(shared(*OTHERS_SETTINGS, *OWN_VARIABLES, "warren_load_seed: ''"), playbook=playbook) == []
+
+
+def test_the_plan_gets_the_settings_of_a_file_that_the_run_does_not_use(load, shared):
+    found = _Check("run", *load(shared(*OTHERS_SETTINGS, *OWN_VARIABLES, "services: 7"), load_scenario="load"))
+    assert found.problems(valid=True) == []
+    assert found.unused_in_files == ["budget", "warren_load_hold", "warren_load_image_archive", "warren_load_spot"]
+    assert found.public.get("services") == 7
+
+
+@pytest.mark.parametrize(
+    ("line", "start"),
+    [
+        ("binary: /w", "refused: binary is not a setting"),
+        ("warren_load_binary: ''", "refused: warren_load_binary is empty"),
+        ("warren_laod_services: 7", "refused: There is no variable warren_laod_services"),
+    ],
+)
+def test_a_file_may_not_lose_the_build_or_misspell_our_prefix(check, shared, line, start):
+    (problem,) = check(shared(line))
+    assert problem.startswith(start)
+
+
+def test_what_is_typed_is_meant_for_the_run_even_if_a_file_has_it_too(check, shared):
+    (problem,) = check(shared("warren_load_spot: true"), "warren_load_spot=true")
+    assert "warren_load_spot has no effect" in problem
+
+
+def test_a_typed_setting_overrides_a_short_name_in_a_file(check, shared):
+    assert check(shared("profile: production"), "warren_load_profile=false") == []
+
+
+def test_a_file_does_not_override_a_typed_short_name_in_silence(check, shared):
+    (problem,) = check(shared("warren_load_services: 7"), "services=5")
+    assert problem.startswith("refused: services has no effect: warren_load_services is also given")
+
+
+def test_a_short_name_with_an_unfit_value_may_be_the_users_own(load, shared):
+    errors = cluster_lookup.derive(*load(shared("profile: production")))["errors"]
+    assert errors[0].endswith("If profile is your own variable, set it in the inventory instead.")
+
+
+def test_a_typed_argument_of_another_playbook_names_that_one(load):
+    (problem,) = _Check("run", *load("runs=12")).problems(valid=True)
+    assert problem == SettingsProblem("runs has no effect: it is for ab.yml and repeat.yml.", True, ("runs",))
+
+
+def test_an_empty_list_of_repairs_means_none(check):
+    assert check("warren_load_fixed=") == []
+
+
+@pytest.mark.parametrize("sandbox", ["true", "false"])
+def test_the_managers_build_is_the_clusters(load, check, sandbox):
+    inventory = f"warren_load_sandbox={sandbox}\n[managers:vars]\n{REAL}\n"
+    assert check(inventory=inventory) == []
+    assert cluster_lookup.derive(*load(inventory=inventory))["binary"] == sys.executable
+    (problem,) = check(inventory=f"warren_load_sandbox={sandbox}\n[managers:vars]\nwarren_load_binary=''\n")
+    assert problem.startswith("refused: warren_load_binary is empty")
+
+
+def test_a_comparison_plans_with_its_base_whatever_build_a_file_names(load, shared):
+    options = shared("warren_load_binary: /missing"), f"base_binary={sys.executable}"
+    found = _Check("ab", *load(*options, load_series="ab"))
+    assert (found.problems(valid=True), found.unused_in_files) == ([], ["warren_load_binary"])
+    assert found.public.get("binary") == sys.executable
