@@ -41,6 +41,7 @@ from ..module_utils.generator.phases import (
 from ..module_utils.generator.phases.arguments import FLAG, NO_LOG, PATH
 from ..module_utils.generator.phases.faults import replacements, victims
 from ..module_utils.generator.phases.features import trials as features
+from ..module_utils.generator.phases.features.bench import Options as FeatureOptions
 from ..module_utils.generator.phases.provoke import trials
 from ..module_utils.generator.phases.runner import run_phase, run_query
 from ..module_utils.generator.phases.worker_trials import bench, trial
@@ -61,7 +62,7 @@ CALLS: dict[str, Callable[..., None]] = {
     "_bare_nodes": partial(run_phase, bare_nodes.PHASE, bare_nodes.run, bare_nodes.Options, changing=("sent",)),
     "_delete": partial(run_phase, "delete", delete.run, delete.Options, changing=("deleted",)),
     "_edits": partial(run_query, edits.run, edits.Options, run_dir=PATH),
-    "_features": partial(run_phase, features.PHASE, features.run, features.Options, changing=("cases",)),
+    "_features": partial(run_phase, features.PHASE, features.run, FeatureOptions, changing=("cases",)),
     "_join_token": partial(run_query, admission_queries.new_token, admission_queries.TokenOptions, role=ROLE),
     "_joined": partial(run_query, joined_nodes.run, joined_nodes.Options, role=ROLE),
     "_provoke": partial(run_phase, trials.PHASE, trials.run, trials.Options, changing=("started",)),

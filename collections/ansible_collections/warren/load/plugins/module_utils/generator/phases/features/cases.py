@@ -30,24 +30,24 @@ class Cases:
 
     def require(self, claim: str, failure: str, *, shows: Defect | None = None) -> bool:
         """Record what v1.6.0 gets right. A failure also ``shows`` the defect whose half-done fix would break it."""
-        return self._add(claim, failure, FeatureCase(required=True, defect=shows.id if shows else ABSENT))
+        self._add(claim, failure, shows).required = True
+        return not failure
 
     def known(self, claim: str, failure: str, defect: Defect | None = None, stack: Sequence[str] = ()) -> bool:
         """Record what v1.6.0 gets wrong. A failure shows the feature's own defect, unless another is given."""
-        shown = defect or self.feature.defect
-        return self._add(claim, failure, FeatureCase(defect=shown.id if shown else ABSENT, stack=stack or ABSENT))
+        self._add(claim, failure, defect or self.feature.defect).stack = stack or ABSENT
+        return not failure
 
     def untested(self, reason: str, claim: str = "") -> None:
-        claim = claim or self.feature.junit_name
-        self.rows.append(FeatureCase(feature=self.feature.id, claim=claim, state=UNTESTED, observed=reason))
+        self._add(claim or self.feature.junit_name, reason, None).state = UNTESTED
 
     def doubt(self, reason: str) -> None:
         """Withdraw the failures, because they have another explanation."""
-        doubted = FeatureCase(state=UNTESTED, observed=reason)
-        self.rows = [row | doubted if row.state == BROKEN else row for row in self.rows]
+        for row in (row for row in self.rows if row.state == BROKEN):
+            row.state, row.observed = UNTESTED, reason
 
-    def _add(self, claim: str, failure: str, more: FeatureCase) -> bool:
-        state: t.Literal["works", "broken"] = BROKEN if failure else WORKS
-        row = FeatureCase(feature=self.feature.id, claim=claim, state=state, observed=failure or ABSENT)
-        self.rows.append(row | more)
-        return not failure
+    def _add(self, claim: str, failure: str, defect: Defect | None) -> FeatureCase:
+        row = FeatureCase(feature=self.feature.id, claim=claim, state=BROKEN if failure else WORKS)
+        row.observed, row.defect = failure or ABSENT, defect.id if defect else ABSENT
+        self.rows.append(row)
+        return row

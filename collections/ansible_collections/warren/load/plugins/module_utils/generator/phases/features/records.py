@@ -123,8 +123,15 @@ async def stored_records(bench: Bench, cases: Cases) -> None:
     tls = {"enabled": True, "secret_name": "stored", "hosts": ["stored.test"]}
     ingress = ingress_of("stored.test", "stored", 80, "/api", "Exact") | {"tls": tls, "labels": LABELS}
     works = {}
-    for kind, fields in ((VOLUME, volume), (INGRESS, ingress), (SECRET, {"data": b"trial"}), (CERTIFICATE, None)):
-        written = fields or await key_pair(bench) | {"hosts": ["stored.test", "*.stored.test"], "labels": LABELS}
+    certificate: Fields = {"hosts": ["stored.test", "*.stored.test"], "labels": LABELS}
+    examples: dict[Kind, Fields] = {
+        VOLUME: volume,
+        INGRESS: ingress,
+        SECRET: {"data": b"trial"},
+        CERTIFICATE: certificate,
+    }
+    for kind, fields in examples.items():
+        written = fields | (await key_pair(bench) if kind is CERTIFICATE else {})
         failure = await round_trip(bench, kind, "stored", written)
         works[kind] = cases.require(f"{kind.plural.capitalize()} are stored, read back and deleted", failure)
     if works[VOLUME]:
