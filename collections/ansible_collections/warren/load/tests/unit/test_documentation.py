@@ -192,9 +192,15 @@ def imported(tree):
 def test_the_readme_names_everything():
     text = (COLLECTION / "README.md").read_text(encoding="utf-8")
     files = [file for folder in KINDS for file in (COLLECTION / "plugins" / folder).glob("[!_]*.py")]
-    files += (COLLECTION / "playbooks").glob("[!_]*.yml")
-    names = {file.stem for file in files} | {folder.name for folder in (COLLECTION / "roles").iterdir()}
+    roles = {folder.name for folder in (COLLECTION / "roles").iterdir()} - {"load"}  # which is internal
+    names = {file.stem for file in files} | roles | {"init", "load"}
     assert not sorted(name for name in names if f"`{name}`" not in text)
+
+
+def test_the_manual_names_every_playbook_that_the_readme_does_not():
+    text = (documented.DOCS / "playbooks.md").read_text(encoding="utf-8")
+    names = {file.stem for file in (COLLECTION / "playbooks").glob("[!_]*.yml")} - {"init", "load"}
+    assert not sorted(name for name in names if f"`{name.replace('_', '-')}.yml`" not in text)
 
 
 def test_the_readme_of_each_role_names_its_entry_points(shown):
