@@ -64,7 +64,7 @@ def default(setting: Setting) -> str:
 def meaning(setting: Setting) -> str:
     """A setting's description, without the sentences about its type that a reader can do without."""
     values = values_sentence(setting)
-    has_usual_range = setting.minimum in (0, 1)  # security.md has the maximum
+    has_usual_range = setting.minimum in (0, 1)  # limits.md has the maximum
     if setting.type == "duration" and has_usual_range:
         values = f"Duration in {setting.unit}."
     is_obvious = {
@@ -235,7 +235,7 @@ def path_list() -> str:
 
 TABLES: dict[Path, dict[str, t.Callable[[], str]]] = {
     COLLECTION / "docs/settings.md": {"settings": settings},
-    COLLECTION / "docs/security.md": {"limits": size_limits},
+    COLLECTION / "docs/limits.md": {"limits": size_limits},
     COLLECTION / "docs/qualify.md": {"excuses": excuses},
     COLLECTION / "docs/objectives.md": {
         "objectives": objectives,

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The limits of a load's products and of the modules' options. docs/security.md lists them.
+"""The limits of a load's products and of the modules' options. docs/limits.md lists them.
 
 A setting's own limit is declared in settings.yml.
 """

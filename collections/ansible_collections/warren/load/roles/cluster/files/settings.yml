@@ -1,6 +1,6 @@
 ---
 # Declares every setting, without its prefix warren_load_, under the title of its section in the manual.
-# `make format` writes meta/argument_specs.yml, docs/settings.md, the limits in docs/security.md, the Python types and constants,
+# `make format` writes meta/argument_specs.yml, docs/settings.md, the limits in docs/limits.md, the Python types and constants,
 # and plugins' defaults from this file.
 #
 # description       in Ansible's markup. The sentences about the type and the short name are added

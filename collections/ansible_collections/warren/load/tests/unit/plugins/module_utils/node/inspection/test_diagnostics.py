@@ -37,7 +37,7 @@ def test_logs_are_packed_without_their_tokens(tmp_path: Path) -> None:
 
 @pytest.mark.slow
 def test_of_a_log_that_is_too_long_its_end_is_packed(tmp_path: Path) -> None:
-    """The 8 MB that docs/security.md names."""
+    """The 8 MB that docs/limits.md names."""
     log = tmp_path / "log"
     line = b"x" * 1023 + b"\n"
     log.write_bytes(b"the beginning\n" + line * (8 << 10) + b"the end\n")
