@@ -262,8 +262,8 @@ Size of the load:
   scale:
     description: >-
       Size of the load. V(small) is 50 services of 3 containers, V(medium) 200 of 3, V(large) 1000 of 3, and V(massive) 1000 of 10. In that
-      order, the sandbox has 2, 5, 10 or 100 workers. It has 1 manager at V(small) and 3 otherwise, if the build supports that and there is
-      a CPU for each real manager. With V(custom), you set the services and replicas, and the sandbox has as many nodes as for V(large).
+      order, the sandbox has 2, 5, 10 or 100 workers. It has 1 manager at V(small) and 3 otherwise, if the build
+      supports that. With V(custom), you set the services and replicas, and the sandbox has as many nodes as for V(large).
     choices: [small, medium, large, massive, custom]
     default: small
     short: scale
