@@ -48,9 +48,8 @@ Cluster and program:
     ansible_type: raw
   fixed:
     description: >-
-      The ids of the known defects that the tested build no longer has, such as V(placement). Runs then stop assuming that the build has
-      them, and hollow workers stop imitating them. A run that sees one of them fails, and C(qualify.yml) tests each. It never
-      changes a simulated manager.
+      The ids of the known defects that the tested build no longer has, such as V(placement); see C(docs/known-defects.md). A run
+      that sees one of them fails. It never changes a simulated manager.
     type: list
   worker_kind:
     description: >-
@@ -61,7 +60,7 @@ Cluster and program:
     scope: node
   external_containerd:
     description: >-
-      Whether the nodes that the playbooks start use the host's containerd, although the build embeds one. A build without one always does.
+      Whether the nodes that the playbooks start use the host's containerd, although the build embeds one.
     type: boolean
     default: false
     scope: node
@@ -332,7 +331,7 @@ Connection and folders:
     incidental: true
     plugin_options: [doc_fragments/connection.tls_name]
   client_cert_file:
-    description: Path of a client certificate on the generator. A cluster that the playbooks start issues its own if it demands one.
+    description: Path of a client certificate on the generator.
     incidental: true
   client_key_file:
     description: The key of the client certificate.
@@ -526,7 +525,7 @@ Profiles:
   memory_profile_rate:
     description: >-
       Bytes per heap sample in the nodes that the playbooks start. V(0) keeps Go's 512 KB. Smaller values find smaller leaks but cost CPU;
-      see C(docs/profiles.md). A sandbox that C(leak_detection) starts uses V(4096).
+      see C(docs/profiles.md).
     type: integer
     maximum: 1000000000
     default: 0
@@ -548,8 +547,7 @@ Resizing and rolling updates:
 Capacity search:
   capacity_dimension:
     description: >-
-      The quantity that the playbook C(capacity) increases to find the cluster's limit. V(replicas) is the replica count of each service,
-      and V(rate) is API calls per second.
+      The quantity that the playbook C(capacity) increases to find the cluster's limit.
     choices: [services, replicas, nodes, rate]
     default: services
     short: dimension
@@ -648,7 +646,7 @@ Faults:
   fault_seconds:
     description: >-
       How long a fault lasts on each target. For a pause or cut, the default is 90 s for a worker and 45 s for the only manager, because
-      Warren marks a node down only after 30 to 40 s. A restart keeps the manager down for this long.
+      Warren marks a node down only after 30 to 40 s.
     type: duration
     unit: seconds
     minimum: 0.1
@@ -728,8 +726,7 @@ Start and end of a run:
     incidental: true
   resume:
     description: >-
-      Id of a killed run to continue, with the same playbook and settings. Its containers must all have run, and its cleanup must not have
-      started.
+      Id of a killed run to continue, with the same playbook and settings.
     short: resume
     incidental: true
   confirm:
@@ -779,9 +776,8 @@ Simulator and hollow workers:
   repairs:
     description: >-
       Known defects that the simulator and the hollow workers stop imitating. For a real build, use C(warren_load_fixed). In the simulator,
-      V(orphans) stops the containers of deleted services, V(records) removes their records, V(placement) spreads replicas, V(lost-updates)
-      serializes the writes to a service, V(register-crash) survives a malformed registration, and V(rolling-update) waits for each
-      replacement. In hollow workers, V(reply-size), V(stop-reports), V(reconnect) and V(failover).
+      V(orphans), V(records), V(placement), V(lost-updates), V(register-crash) and V(rolling-update). In hollow workers, V(reply-size),
+      V(stop-reports), V(reconnect) and V(failover).
     type: list
     scope: node
   defects:
@@ -799,18 +795,16 @@ Simulator and hollow workers:
 For single hosts, in the inventory:
   api_address:
     description: >-
-      API address of this manager. Defaults to the host's address with port 8080. In the sandbox it is the node's first port; see
-      C(warren_load_port_base).
+      API address of this manager. Outside the sandbox, it defaults to the host's address with port 8080.
     scope: host
     incidental: true
   raft_address:
-    description: Raft address of this manager. Defaults to the host's address with port 7946. In the sandbox it is the port after the API's.
+    description: Raft address of this manager. Outside the sandbox, it defaults to the host's address with port 7946.
     scope: host
     incidental: true
   http_address:
     description: >-
-      Address of this manager's metrics endpoint. Defaults to C(127.0.0.1:9090). In the sandbox it is port 9090 of a real manager's address,
-      and a simulated manager's API port plus 2.
+      Address of this manager's metrics endpoint. Outside the sandbox, it defaults to C(127.0.0.1:9090).
     scope: host
     incidental: true
   log_file:

@@ -30,9 +30,8 @@ argument_specs:
           with one checksum for each architecture.
         type: raw
       warren_load_fixed:
-        description: The ids of the known defects that the tested build no longer has, such as V(placement). Runs then
-          stop assuming that the build has them, and hollow workers stop imitating them. A run that sees one of them fails,
-          and C(qualify.yml) tests each. It never changes a simulated manager. List, or separated by commas.
+        description: The ids of the known defects that the tested build no longer has, such as V(placement); see C(docs/known-defects.md).
+          A run that sees one of them fails. It never changes a simulated manager. List, or separated by commas.
         type: raw
       warren_load_worker_kind:
         description: What runs on the hosts in the group C(workers). V(real) needs containerd and runc. V(hollow) runs
@@ -42,7 +41,7 @@ argument_specs:
         default: real
       warren_load_external_containerd:
         description: Whether the nodes that the playbooks start use the host's containerd, although the build embeds one.
-          A build without one always does. Boolean.
+          Boolean.
         type: raw
         default: false
       warren_load_install_runtime:
@@ -174,9 +173,8 @@ argument_specs:
       warren_load_scale:
         description: Size of the load. V(small) is 50 services of 3 containers, V(medium) 200 of 3, V(large) 1000 of 3,
           and V(massive) 1000 of 10. In that order, the sandbox has 2, 5, 10 or 100 workers. It has 1 manager at V(small)
-          and 3 otherwise, if the build supports that and there is a CPU for each real manager. With V(custom), you set
-          the services and replicas, and the sandbox has as many nodes as for V(large). One of V(small), V(medium), V(large),
-          V(massive), V(custom). Short name C(scale).
+          and 3 otherwise, if the build supports that. With V(custom), you set the services and replicas, and the sandbox
+          has as many nodes as for V(large). One of V(small), V(medium), V(large), V(massive), V(custom). Short name C(scale).
         type: str
         default: small
       warren_load_services:
@@ -229,8 +227,7 @@ argument_specs:
         type: str
         default: localhost
       warren_load_client_cert_file:
-        description: Path of a client certificate on the generator. A cluster that the playbooks start issues its own
-          if it demands one.
+        description: Path of a client certificate on the generator.
         type: str
       warren_load_client_key_file:
         description: The key of the client certificate.
@@ -357,8 +354,7 @@ argument_specs:
         default: 30
       warren_load_memory_profile_rate:
         description: Bytes per heap sample in the nodes that the playbooks start. V(0) keeps Go's 512 KB. Smaller values
-          find smaller leaks but cost CPU; see C(docs/profiles.md). A sandbox that C(leak_detection) starts uses V(4096).
-          Integer, 0 to 1000000000.
+          find smaller leaks but cost CPU; see C(docs/profiles.md). Integer, 0 to 1000000000.
         type: raw
         default: 0
       warren_load_scale_to:
@@ -372,9 +368,8 @@ argument_specs:
           redeployed with their current image.
         type: str
       warren_load_capacity_dimension:
-        description: The quantity that the playbook C(capacity) increases to find the cluster's limit. V(replicas) is
-          the replica count of each service, and V(rate) is API calls per second. One of V(services), V(replicas), V(nodes),
-          V(rate). Short name C(dimension).
+        description: The quantity that the playbook C(capacity) increases to find the cluster's limit. One of V(services),
+          V(replicas), V(nodes), V(rate). Short name C(dimension).
         type: str
         default: services
       warren_load_capacity_budget:
@@ -435,8 +430,8 @@ argument_specs:
         type: raw
       warren_load_fault_seconds:
         description: How long a fault lasts on each target. For a pause or cut, the default is 90 s for a worker and 45
-          s for the only manager, because Warren marks a node down only after 30 to 40 s. A restart keeps the manager
-          down for this long. Duration in seconds, 0.1 to 3600.
+          s for the only manager, because Warren marks a node down only after 30 to 40 s. Duration in seconds, 0.1 to
+          3600.
         type: raw
         default: 20
       warren_load_fault_count:
@@ -488,8 +483,7 @@ argument_specs:
         type: raw
         default: false
       warren_load_resume:
-        description: Id of a killed run to continue, with the same playbook and settings. Its containers must all have
-          run, and its cleanup must not have started. Short name C(resume).
+        description: Id of a killed run to continue, with the same playbook and settings. Short name C(resume).
         type: str
       warren_load_confirm:
         description: Whether to skip confirmation prompts. Boolean. Short name C(confirm).
@@ -522,10 +516,8 @@ argument_specs:
         default: 1
       warren_load_repairs:
         description: Known defects that the simulator and the hollow workers stop imitating. For a real build, use C(warren_load_fixed).
-          In the simulator, V(orphans) stops the containers of deleted services, V(records) removes their records, V(placement)
-          spreads replicas, V(lost-updates) serializes the writes to a service, V(register-crash) survives a malformed
-          registration, and V(rolling-update) waits for each replacement. In hollow workers, V(reply-size), V(stop-reports),
-          V(reconnect) and V(failover). List, or separated by commas.
+          In the simulator, V(orphans), V(records), V(placement), V(lost-updates), V(register-crash) and V(rolling-update).
+          In hollow workers, V(reply-size), V(stop-reports), V(reconnect) and V(failover). List, or separated by commas.
         type: raw
       warren_load_defects:
         description: Artificial defects to switch on in the simulator, such as V(slow-list=300). The README of the simulator
@@ -537,16 +529,13 @@ argument_specs:
         type: str
         default: full
       warren_load_api_address:
-        description: API address of this manager. Defaults to the host's address with port 8080. In the sandbox it is
-          the node's first port; see C(warren_load_port_base).
+        description: API address of this manager. Outside the sandbox, it defaults to the host's address with port 8080.
         type: str
       warren_load_raft_address:
-        description: Raft address of this manager. Defaults to the host's address with port 7946. In the sandbox it is
-          the port after the API's.
+        description: Raft address of this manager. Outside the sandbox, it defaults to the host's address with port 7946.
         type: str
       warren_load_http_address:
-        description: Address of this manager's metrics endpoint. Defaults to C(127.0.0.1:9090). In the sandbox it is port
-          9090 of a real manager's address, and a simulated manager's API port plus 2.
+        description: Address of this manager's metrics endpoint. Outside the sandbox, it defaults to C(127.0.0.1:9090).
         type: str
       warren_load_log_file:
         description: Log file of the manager or worker on this host, or C(journal:NAME.service) for a systemd unit. The
