@@ -26,6 +26,7 @@ dependencies:
   python:
     - boto3>=1.34
     - google-auth>=2.23
+    - google-re2>=1.1
     - python-dateutil>=2.7.5
     - requests>=2.31
   system:

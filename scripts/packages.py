@@ -136,9 +136,9 @@ def update(uv: list[str], env: dict[str, str]) -> int:
 
 def pin_host_libraries(command: list[str], env: dict[str, str]) -> int:
     """Writes libraries.txt: the tested versions of what hosts need, and dependencies that suit every host's Python."""
-    # Only the controller needs the ansible, google-re2, junit and plotly packages.
+    # Only the controller needs the ansible, junit and plotly packages.
     requirements = (ROOT / COLLECTION / "requirements.txt").read_text(encoding="utf-8")
-    names = "|".join(re.findall(r"^(?!ansible|google-re2|junit|plotly)[\w-]+", requirements, re.MULTILINE))
+    names = "|".join(re.findall(r"^(?!ansible|junit|plotly)[\w-]+", requirements, re.MULTILINE))
     pin = rf"^(?!.*== 'darwin')(?:{names})==\S+"  # not the older ones for Intel Macs
     copied = "\n".join(re.findall(pin, CONSTRAINTS.read_text(encoding="utf-8"), re.MULTILINE))
     file = f"{COLLECTION}/roles/generator/files/libraries.txt"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import os
 import re
 import subprocess
 import sys
@@ -65,6 +66,23 @@ def test_constraints_fit_what_is_asked_for() -> None:
             assert str(wanted.specifier).startswith(">="), f"{file}: {line}: give a lower bound"
             assert versions, f"{file}: {line}: run make constraints"
             assert all(wanted.specifier.contains(version) for version in versions)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("system", ["apple-darwin", "manylinux_2_28", "unknown-linux-musl"])
+@pytest.mark.parametrize("architecture", ["x86_64", "aarch64"])
+def test_a_load_test_installs_without_a_compiler(tmp_path: Path, architecture: str, system: str) -> None:
+    """Resolves what `make setup` installs, for Linux and for the oldest macOS that the README names."""
+    (macos,) = re.findall(r"macOS (\d+) or later", (packages.ROOT / "README.md").read_text(encoding="utf-8"))
+    command = [sys.executable, "-m", "uv", "pip", "install", "--dry-run", "--target", str(tmp_path)]
+    command += ["--python-version", packages.PYTHON, "--python-platform", f"{architecture}-{system}"]
+    command += ["--only-binary", ":all:", "--constraint", str(packages.CONSTRAINTS), "-r", "requirements.txt", "uv"]
+    env = os.environ | packages.uv_variables(packages.callers_pip_settings())
+    env["MACOSX_DEPLOYMENT_TARGET"] = f"{macos}.0"
+    done = subprocess.run(command, cwd=packages.ROOT, env=env, capture_output=True, text=True, check=False)
+    if "Failed to fetch" in done.stderr:
+        pytest.skip("the package index does not answer")
+    assert done.returncode == 0, done.stderr
 
 
 @pytest.mark.slow

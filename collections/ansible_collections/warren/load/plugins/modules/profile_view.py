@@ -17,7 +17,7 @@ description:
     package or stack. The module needs neither Go nor the source code, so it shows line numbers without the source text.
   - A heap profile contains only a sample of the allocations, so each figure has a 95 % confidence interval.
     Statistically significant growth is marked. A profile that is subtracted from itself shows no change.
-  - Runs on the controller, with Python's standard library alone.
+  - Runs on the controller.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.controller
@@ -39,7 +39,9 @@ options:
     choices: [top, cum, packages, list, peek, stacks]
     default: top
   function:
-    description: A regular expression for the functions that V(list) and V(peek) show, or whose V(stacks) to show.
+    description:
+      - A regular expression for the functions that V(list) and V(peek) show, or whose V(stacks) to show.
+      - Any operator but the dot needs the Python package google-re2.
     type: str
     default: ""
   base:

@@ -28,7 +28,6 @@ class Library(t.NamedTuple):
 
 LIBRARIES = {
     "cryptography": Library("cryptography", on_generators=True),
-    "google-re2": Library("re2", _READING_PROFILES),
     "grpcio": Library("grpc", on_generators=True),
     "hpack": Library("hpack", on_generators=True),
     "jmespath": Library("jmespath", _JUDGING, on_generators=True),  # there, only the capacity search imports it

@@ -15,9 +15,11 @@ import time
 import typing as t
 
 from ....module_utils.text.units import quantity
+from ...ansible_glue import shell
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable
+    from types import ModuleType
 
 Label = tuple[str, str | int, str]  # key, value, unit ("" for a string value)
 # Display units, largest first. 1 MB is 1024 KB, as everywhere in this collection.
@@ -29,6 +31,7 @@ DIFF_BASE: Label = ("pprof::base", "true", "")
 UNKNOWN = "<unknown>"
 MAX_EXPRESSION_BYTES = 2 << 20  # of a compiled regular expression
 MAX_SEARCH_SECONDS = 3.0  # of CPU time, for one expression and all names
+_PLAIN = re.compile(r"[\w./-]*")  # an expression that means the same to Python's re, and cannot make it backtrack
 
 
 class ProfileError(ValueError):
@@ -148,6 +151,7 @@ def prune_frames(profile: Profile) -> Profile:
     """
     if not profile.drop:
         return profile
+    _re2()  # without it, the numbers would silently differ from pprof's
     try:
         pruner = _Pruner(_functions_to_drop(profile))
     except ProfileError:
@@ -202,13 +206,13 @@ class _Pruner:
 def drop_matching_samples(profile: Profile, ignore: str) -> Profile:
     """Drop the samples in which any function or file name matches ``ignore``, like pprof's `-ignore`.
 
-    Percentages stay relative to the unfiltered total. Raises ProfileError for an invalid expression.
+    Percentages stay relative to the unfiltered total. Python's re reads the expression, so it must be our own.
     """
     names = {
         location: {location.file, *(name for frame in location.frames for name in (frame.function, frame.file))}
         for location in _locations(profile)
     }
-    ignored_names = matching(ignore, set().union(*names.values()))
+    ignored_names = set(filter(re.compile(ignore).search, set().union(*names.values())))
     unwanted = {location for location in names if not ignored_names.isdisjoint(names[location])}
     return profile._replace(samples=tuple(sample for sample in profile.samples if unwanted.isdisjoint(sample.stack)))
 
@@ -262,8 +266,9 @@ def _type_names(profile: Profile) -> str:
 
 def matching(text: str, names: Iterable[str]) -> set[str]:
     """Return the names that match the Go regular expression ``text``. Raises ProfileError if invalid or too slow."""
-    import re2  # Go's syntax. Python's re backtracks, so an expression in a profile could keep it busy for ever.
-
+    if _PLAIN.fullmatch(text):
+        return set(filter(re.compile(text).search, names))
+    re2 = _re2()
     options = re2.Options()
     options.log_errors = False
     options.never_capture = True
@@ -281,6 +286,16 @@ def matching(text: str, names: Iterable[str]) -> set[str]:
         if time.process_time() > deadline:
             raise ProfileError(f"{refusal}: the search takes too long.")
     return found
+
+
+def _re2() -> ModuleType:
+    """RE2 has Go's syntax. Python's re backtracks, so an expression in a profile could keep it busy for ever."""
+    try:
+        import re2
+    except ImportError as error:
+        message = "Ansible's Python lacks google-re2, which a regular expression in `function` or a profile needs. Run"
+        raise ProfileError(shell.with_command(message, shell.pip_install("google-re2"))) from error
+    return re2
 
 
 def _locations(profile: Profile) -> set[Location]:

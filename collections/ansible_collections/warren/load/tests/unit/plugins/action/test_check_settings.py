@@ -332,8 +332,7 @@ def act(load):
     ("playbook", "module", "package"),
     [
         *((playbook, "jmespath", "jmespath") for playbook in ("run", "repeat", "ab", "qualify")),
-        *((playbook, "re2", "google-re2") for playbook in ("run", "ab", "report", "compare", "capture-profiles")),
-        ("profile-view", "google.protobuf", "protobuf"),
+        *((playbook, "google.protobuf", "protobuf") for playbook in ("run", "report", "compare", "profile-view")),
     ],
 )
 def test_a_playbook_is_refused_without_a_library_that_it_needs(act, monkeypatch, playbook, module, package):
@@ -345,7 +344,10 @@ def test_a_playbook_is_refused_without_a_library_that_it_needs(act, monkeypatch,
     assert re.search(rf"python\S* -m pip install '{package}>=[\d.]+'$", command)
 
 
-@pytest.mark.parametrize(("playbook", "module"), [("cleanup", "jmespath"), ("report", "jmespath"), ("run", "plotly")])
+@pytest.mark.parametrize(
+    ("playbook", "module"),
+    [("cleanup", "jmespath"), ("report", "jmespath"), ("run", "plotly"), ("run", "re2"), ("profile-view", "re2")],
+)
 def test_a_playbook_runs_without_a_library_that_it_can_spare(act, monkeypatch, playbook, module):
     monkeypatch.setitem(sys.modules, module, None)
     assert not act(playbook).get("failed")

@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+import re
+import sys
 from pathlib import Path
 
 import pytest
@@ -183,3 +185,25 @@ def test_a_heap_that_is_a_difference_has_no_intervals_and_says_why():
     lines, rows = shown(file=str(HERE / "served-heap-delta.pb.gz"))
     assert "so it has no error bars" in " ".join(" ".join(lines).split())
     assert {row.get("low") for row in rows} == {None}
+
+
+@pytest.mark.parametrize("view", VIEWS)
+@pytest.mark.parametrize("function", ["Leak", "workload/store.Leak", "st..e.Leak"])
+def test_a_name_as_the_summary_prints_it_needs_no_re2(
+    monkeypatch: pytest.MonkeyPatch, view: str, function: str
+) -> None:
+    with_re2 = shown(view=view, function=f"(?:{function})")
+    monkeypatch.setitem(sys.modules, "re2", None)
+    assert shown(view=view, function=function) == with_re2
+
+
+@pytest.mark.parametrize(
+    "asked", [{"view": "list", "function": "Leak|main"}, {"file": str(HERE / "cpu-pruned.pb.gz")}], ids=["given", "own"]
+)
+def test_an_expression_without_re2_gives_the_command(monkeypatch: pytest.MonkeyPatch, asked: dict[str, str]) -> None:
+    monkeypatch.setitem(sys.modules, "re2", None)
+    with pytest.raises(ProfileError) as caught:
+        shown(**asked)
+    sentence, command = str(caught.value).splitlines()
+    assert "lacks google-re2" in sentence
+    assert re.search(r"python\S* -m pip install google-re2$", command)
