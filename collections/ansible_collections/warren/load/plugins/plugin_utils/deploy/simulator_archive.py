@@ -18,6 +18,7 @@ API = f"{UTILS}/api"
 SHARED_MODULES = (
     "files.py",
     "node/system/addresses.py",
+    "node/system/commands.py",
     "records/call_counts.py",
     "records/defaults.py",
     "records/figures.py",

@@ -8,26 +8,23 @@ from __future__ import annotations
 import functools
 import shlex
 import subprocess
-import sys
 
 from ansible import constants
 from ansible.errors import AnsibleError
 from ansible.plugins.loader import connection_loader
 
-from ...module_utils.node.system import addresses
+from ...module_utils.node.system import addresses, commands
 from ..ansible_glue import connections
 from ..ansible_glue.variables import Variables
 
 TIMEOUT = 10.0
 _OPTIONS = ("ssh_executable", "ssh_args", "ssh_common_args", "ssh_extra_args")
-# A process of its own resolves the name, because a lookup can crash a forked worker on macOS.
-_RESOLVE = "import socket, sys; socket.getaddrinfo(sys.argv[1], None)"
 
 
 def real_name(name: str, host_variables: Variables) -> str:
     """Return the HostName to which Ansible's ssh connects for ``name``, unless this machine can resolve ``name``."""
     hostname = _configuration(name, host_variables).get("hostname", name)
-    return hostname if hostname.lower() != name.lower() and not _resolves(name) else name
+    return hostname if hostname.lower() != name.lower() and not addresses.Address(name, 22).ips else name
 
 
 def is_direct(host_variables: Variables) -> bool:
@@ -62,18 +59,5 @@ def _configuration(name: str, host_variables: Variables) -> dict[str, str]:
 
 @functools.cache
 def _ask_ssh(name: str, command: tuple[str, ...]) -> dict[str, str]:
-    return dict(line.partition(" ")[::2] for line in _run(*command, "-G", "--", name).stdout.splitlines())
-
-
-@functools.cache
-def _resolves(name: str) -> bool:
-    try:
-        return not _run(sys.executable, "-ISc", _RESOLVE, name).returncode
-    except subprocess.TimeoutExpired:
-        return True
-
-
-def _run(*command: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(
-        command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=TIMEOUT, check=False
-    )
+    output = commands.execute([*command, "-G", "--", name], TIMEOUT).stdout
+    return dict(line.partition(" ")[::2] for line in output.splitlines())

@@ -8,7 +8,14 @@ from __future__ import annotations
 import functools
 import ipaddress
 import socket
+import sys
 from dataclasses import dataclass
+
+from . import commands
+
+# A process of its own resolves a name, because a lookup can crash a forked one on macOS, such as Ansible's worker.
+_RESOLVE = "import socket; print(*{row[4][0] for row in socket.getaddrinfo(input(), None, type=socket.SOCK_STREAM)})"
+_RESOLVE_TIMEOUT = 30.0
 
 
 @dataclass(frozen=True)
@@ -71,10 +78,8 @@ def _ip(host: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
 def _resolve(host: str) -> frozenset[str]:
     if not host or _ip(host):
         return frozenset([host])
-    try:
-        return frozenset(str(row[4][0]) for row in socket.getaddrinfo(host, None, type=socket.SOCK_STREAM))
-    except (OSError, UnicodeError):
-        return frozenset()
+    output, _error = commands.run([sys.executable, "-ISc", _RESOLVE], _RESOLVE_TIMEOUT, stdin=host)
+    return frozenset(output.split())
 
 
 def _can_bind(ip: str) -> bool:

@@ -7,6 +7,7 @@ import shutil
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.node.system import addresses
 from ansible_collections.warren.load.plugins.plugin_utils.run import ssh_aliases
 from ansible_collections.warren.load.tests.support.runs import make_run
 
@@ -30,8 +31,7 @@ def settings_of(tmp_path, hosts, generator="localhost"):
 def test_an_ssh_alias_gives_the_address_if_nothing_else_does(
     tmp_path, monkeypatch, target, resolves, generator, address
 ):
-    monkeypatch.setattr(ssh_aliases, "_RESOLVE", f"raise SystemExit({int(not resolves)})")
-    ssh_aliases._resolves.cache_clear()
+    monkeypatch.setattr(addresses, "_resolve", lambda _name: frozenset(["192.0.2.9"] if resolves else []))
     (tmp_path / "config").write_text(f"Host boss\n  HostName {target}\n")
     settings = settings_of(tmp_path, {"boss": {"ansible_ssh_common_args": f"-F {tmp_path}/config"}}, generator)
     assert settings["managers"][0]["api_address"] == f"{address}:8080"
