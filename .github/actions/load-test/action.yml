@@ -42,11 +42,11 @@ runs:
     - name: Look for Python
       id: own
       shell: bash
-      run: python3 -c 'import ensurepip, sys; sys.version_info < (3, 15) or print(f"python-path={sys.executable}")' >>"$GITHUB_OUTPUT" 2>/dev/null || true
+      run: echo "python-path=$(sh "$GITHUB_ACTION_PATH/../../../scripts/find-python" 2>/dev/null)" >>"$GITHUB_OUTPUT"
     - name: Set up Python
       id: python
       if: steps.own.outputs.python-path == ''
-      uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
+      uses: actions/setup-python@6d4fd22b20465ccc0f7354476588e8df7c9ca0e0  # v7.1.0
       with: {python-version: "3.15", update-environment: false}
     - name: Run the load test
       id: run
@@ -80,7 +80,7 @@ runs:
         INPUT_SETTINGS: ${{ inputs.settings }}
     - name: Upload the results
       if: always() && steps.finish.outputs.results
-      uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
+      uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9  # v7.0.2
       with:
         name: ${{ steps.finish.outputs.artifact }}
         path: ${{ steps.finish.outputs.results }}

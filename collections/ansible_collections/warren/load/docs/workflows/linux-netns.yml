@@ -14,7 +14,7 @@ concurrency:
   group: load-test-linux
 jobs:
   build:
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: 15
     strategy:
       matrix:
@@ -26,17 +26,17 @@ jobs:
         with: {ref: "${{ matrix.commit }}", persist-credentials: false}
       - name: Your build
         run: echo "Replace this step with steps that write Warren for linux/amd64 to bin/warren." && exit 1
-      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9  # v7.0.2
         with: {name: "warren-${{ matrix.side }}", path: bin/warren, if-no-files-found: error}
 
   compare:
     needs: build
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: 45
     steps:
-      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c  # v8.0.1
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333  # v8.0.2
         with: {name: warren-base, path: base}
-      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c  # v8.0.1
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333  # v8.0.2
         with: {name: warren-new, path: new}
       - uses: OWNER/REPOSITORY/.github/actions/load-test@COMMIT
         with:
@@ -47,12 +47,12 @@ jobs:
 
   load-test:
     needs: build
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: 45
     outputs:
       verdict: ${{ steps.load-test.outputs.verdict }}
     steps:
-      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c  # v8.0.1
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333  # v8.0.2
         with: {name: warren-new, path: bin}
       - id: load-test
         uses: OWNER/REPOSITORY/.github/actions/load-test@COMMIT
@@ -68,7 +68,7 @@ jobs:
       # The rest only draws charts. A cache cannot be changed, so each night saves a new one.
       - id: earlier
         if: ${{ !cancelled() }}
-        uses: actions/cache/restore@668228422ae6a00e4ad889ee87cd7109ec5666a7  # v5.0.4
+        uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9  # v6.1.0
         with:
           path: nights
           key: nights-1-${{ github.run_id }}-${{ github.run_attempt }}
@@ -83,13 +83,16 @@ jobs:
       - if: ${{ !cancelled() && !steps.earlier.outputs.cache-matched-key && !inputs.new-history }}
         run: echo "::warning::No earlier nights were restored, so this one is not saved. To start anew, run the workflow with new-history."
       - if: ${{ !cancelled() && steps.tonight.outcome == 'success' && (steps.earlier.outputs.cache-matched-key || inputs.new-history) }}
-        uses: actions/cache/save@668228422ae6a00e4ad889ee87cd7109ec5666a7  # v5.0.4
+        uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9  # v6.1.0
         with:
           path: nights
           key: ${{ steps.earlier.outputs.cache-primary-key }}
       - if: ${{ !cancelled() && steps.tonight.outcome == 'success' }}
         uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with: {repository: OWNER/REPOSITORY, ref: COMMIT, path: warren-load, persist-credentials: false}
+      - if: ${{ !cancelled() && steps.tonight.outcome == 'success' }}
+        uses: actions/setup-python@6d4fd22b20465ccc0f7354476588e8df7c9ca0e0  # v7.1.0
+        with: {python-version-file: warren-load/.python-version}
       - name: Draw the charts
         if: ${{ !cancelled() && steps.tonight.outcome == 'success' }}
         working-directory: warren-load
@@ -97,5 +100,5 @@ jobs:
           make setup
           .venv/bin/ansible-playbook playbooks/history.yml -e warren_load_results_dir="$GITHUB_WORKSPACE/nights"
       - if: ${{ !cancelled() && steps.tonight.outcome == 'success' }}
-        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9  # v7.0.2
         with: {name: history, path: nights}

@@ -15,7 +15,7 @@ env:
   FIXED: ""
 jobs:
   build:
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: 15
     strategy:
       matrix:
@@ -31,17 +31,17 @@ jobs:
           COMMIT: ${{ matrix.commit }}
       - name: Your build
         run: echo "Replace this step with steps that write Warren for linux/amd64 to bin/warren." && exit 1
-      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9  # v7.0.2
         with: {name: "warren-${{ matrix.side }}", path: bin/warren, if-no-files-found: error}
 
   compare:
     needs: build
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: 45
     steps:
-      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c  # v8.0.1
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333  # v8.0.2
         with: {name: warren-base, path: base}
-      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c  # v8.0.1
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333  # v8.0.2
         with: {name: warren-new, path: new}
       - uses: OWNER/REPOSITORY/.github/actions/load-test@COMMIT
         with:
@@ -54,10 +54,10 @@ jobs:
 
   qualify:
     needs: build
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: 45
     steps:
-      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c  # v8.0.1
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333  # v8.0.2
         with: {name: warren-new, path: new}
       - uses: OWNER/REPOSITORY/.github/actions/load-test@COMMIT
         with:

@@ -44,7 +44,11 @@ STAND_INS = {
         """mkdir "$STORE/$name"; [ -d "$path" ] && path=$path/.; cp -rL --no-preserve=mode "$path" "$STORE/$name" """,
     ),
     "download-artifact": ("name path", "", 'cp -r "$STORE/$name" "$path"'),
-    "setup-python": ("python-version update-environment", "python-path", "exit 1"),
+    "setup-python": (
+        "python-version python-version-file update-environment",
+        "python-path",
+        '[ -f "$python_version_file" ]',
+    ),
     "cache/restore": (
         "path key restore-keys",
         "cache-primary-key cache-matched-key",
@@ -109,7 +113,7 @@ def act(tmp_path, origin):
             f"{name}@{ref}={tmp_path / name}" for name, ref in re.findall(r"(actions/[\w-]+)[\w/]*@(\w{40})", pinned)
         }
         command = [ACT, event, "--workflows", tmp_path / example, "--eventpath", tmp_path / "event.json"]
-        command += ["-P", "ubuntu-24.04=-self-hosted", "--action-offline-mode", "--no-skip-checkout"]
+        command += ["-P", "ubuntu-26.04=-self-hosted", "--action-offline-mode", "--no-skip-checkout"]
         command += ["--no-cache-server", "--artifact-server-addr", "127.0.0.1", "--cache-server-addr", "127.0.0.1"]
         command += ["--action-cache-path", tmp_path / "act", "--concurrent-jobs", "1"]
         command += [f"--local-repository={mapping}" for mapping in (*local, f"OWNER/REPOSITORY@COMMIT={product}")]

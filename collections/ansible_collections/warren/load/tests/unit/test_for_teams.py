@@ -52,6 +52,8 @@ def actionlint(folder: Path, workflows: dict[str, str]) -> subprocess.CompletedP
     shutil.copytree(ROOT / ACTION, folder / ACTION)
     (folder / ".git").mkdir()
     (folder / ".github/workflows").mkdir()
+    # GitHub has this runner, but actionlint 1.7.12 does not know it.
+    (folder / ".github/actionlint.yaml").write_text("self-hosted-runner: {labels: [ubuntu-26.04]}\n", encoding="utf-8")
     for name, text in workflows.items():
         (folder / ".github/workflows" / name).write_text(text.replace(USES, f"./{ACTION}"), encoding="utf-8")
     return subprocess.run([program, "-no-color"], cwd=folder, capture_output=True, text=True, check=False)
@@ -60,7 +62,7 @@ def actionlint(folder: Path, workflows: dict[str, str]) -> subprocess.CompletedP
 def test_actionlint_accepts_the_examples(tmp_path: Path) -> None:
     workflows = {path.name: path.read_text(encoding="utf-8") for path in ALL_WORKFLOWS}
     steps = [*yaml.safe_load(block(GUIDE, "yaml")), {"shell": "bash", "run": block(GUIDE, "bash")}]
-    job = {"runs-on": "ubuntu-24.04", "steps": steps}
+    job = {"runs-on": "ubuntu-26.04", "steps": steps}
     workflows["docs.yml"] = yaml.safe_dump({"on": "push", "jobs": {"docs": job}})
     done = actionlint(tmp_path, workflows)
     assert done.returncode == 0, done.stdout + done.stderr
@@ -84,7 +86,7 @@ def test_our_own_workflow_runs_ci_on_ubuntu_and_the_first_commands_of_the_readme
     jobs = read(OWN_WORKFLOW)["jobs"].values()
     commands = {job["runs-on"].split("-")[0]: [step["run"] for step in job["steps"] if "run" in step] for job in jobs}
     readme = re.findall(r"^    (make .*)", (ROOT / "README.md").read_text(encoding="utf-8"), re.MULTILINE)
-    assert [command.split()[-1] for command in commands["ubuntu"]] == [".ci/run"]
+    assert commands["ubuntu"][-1].endswith(" .ci/run")
     assert [command.removeprefix("env -u CI ") for command in commands["macos"]] == readme[:2]
     assert all("timeout-minutes" in job for job in jobs)
 
@@ -112,6 +114,19 @@ def test_a_workflow_has_minimal_permissions_and_no_expression_in_a_script(workfl
         assert "${{" not in step.get("run", "")
         if "actions/checkout@" in step.get("uses", ""):
             assert step["with"]["persist-credentials"] is False
+
+
+@pytest.mark.parametrize("workflow", ALL_WORKFLOWS, ids=lambda path: path.name)
+def test_a_job_sets_up_our_python_before_it_needs_it(workflow: Path) -> None:
+    """A runner has an older one on PATH, and our action leaves PATH alone."""
+    wanted = (ROOT / ".python-version").read_text(encoding="utf-8").strip()
+    for job in read(workflow)["jobs"].values():
+        on_path: list[str] = []
+        for step in job["steps"]:
+            if step.get("uses", "").startswith("actions/setup-python@"):
+                on_path = step["with"].get("python-version", wanted).split()
+            if re.search(r"\bmake |\.venv/|\.ci/run", step.get("run", "")):
+                assert wanted in on_path, step
 
 
 @pytest.mark.parametrize("workflow", LOAD_TESTS, ids=lambda path: path.name)

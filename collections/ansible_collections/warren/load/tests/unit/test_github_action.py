@@ -279,14 +279,18 @@ def test_qualify_gets_the_binary_and_the_fixed_defects(job):
     assert (calls["qualify"]["warren_load_binary"], calls["qualify"]["warren_load_fixed"]) == ("simulator", "records")
 
 
-def test_setup_python_is_used_only_if_the_runner_s_python_is_too_old(job, tmp_path):
+@pytest.mark.parametrize("name", ["python3", f"python3.{sys.version_info.minor}"])
+def test_setup_python_is_used_only_if_the_runner_s_python_is_too_old(job, tmp_path, name):
     job.python = "/no/such/python"
-    job.environment["PATH"] = f"{Path(sys.executable).parent}:{job.environment['PATH']}"
-    assert_error(job, job.use({"binary": ""}), "The input binary is empty")
-    (tmp_path / "python3").write_text("#!/bin/sh\nexit 1\n")
-    (tmp_path / "python3").chmod(0o755)
-    job.environment["PATH"] = f"{tmp_path}:{job.environment['PATH']}"
+    (programs := tmp_path / "runner bin").mkdir()
+    for program in ("bash", "sh", "dirname"):
+        (programs / program).symlink_to(shutil.which(program))
+    (programs / "python3").symlink_to(shutil.which("false"))
+    job.environment["PATH"] = str(programs)
     assert "/no/such/python" in job.use({"binary": ""}).log
+    (programs / name).unlink(missing_ok=True)
+    (programs / name).symlink_to(sys.executable)
+    assert_error(job, job.use({"binary": ""}), "The input binary is empty")
 
 
 def test_a_folder_that_cannot_be_written_gives_an_error_and_no_traceback(job):
