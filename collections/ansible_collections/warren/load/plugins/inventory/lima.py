@@ -241,7 +241,9 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
             address = self._user_v2_address(instance)
             facts |= {f"{prefix}address": address} if address else {}
         facts |= extra if self.get_option("with_config") else {}
-        login = records.connection_variables(instance, str(self.get_option("connect_with")))
+        known_hosts = os.path.join(instance["dir"], records.KNOWN_HOSTS)
+        known_hosts = known_hosts if os.path.exists(known_hosts) else ""
+        login = records.connection_variables(instance, str(self.get_option("connect_with")), known_hosts)
         facts |= login
         if not self._passes_filters(instance, facts | extra):
             return

@@ -89,6 +89,9 @@ def test_up_twice_listed_and_down_twice(lima: Lima) -> None:
     assert "lima       warren-worker-1 is started (2 of 2)" in up.stdout
     assert lima.there() == VMS
     assert "lima_address" not in up.stdout
+    definition = yaml.safe_load((lima.home / VMS[0] / "lima.yaml").read_text())
+    assert definition["param"] == {"internal_netplanOptional": "true"}
+    assert "PARAM_internal_netplanOptional" in str(definition["provision"]), "Lima before 2.2 would refuse it"
 
     again = lima.play("hosts-up", *TWO)
     assert again.returncode == 0

@@ -44,13 +44,13 @@ def login_keys(known_hosts: str, public_key: str) -> list[str]:
 
 def ssh_arguments(path: str, host_id: str = "", identities: t.Iterable[str] = ()) -> str:
     """Return ``ansible_ssh_common_args``. With ``host_id``, the host key is pinned to the id instead of the address."""
-    options = ["StrictHostKeyChecking=accept-new", f"UserKnownHostsFile={_quote_path(path)}"]
+    options = ["StrictHostKeyChecking=accept-new", f"UserKnownHostsFile={quote_path(path)}"]
     if host_id:
         options.append(f"HostKeyAlias=warren-load-{host_id}")
-    options += [f"IdentityFile={_quote_path(key)}" for key in identities]
+    options += [f"IdentityFile={quote_path(key)}" for key in identities]
     return " ".join(f"-o {shlex.quote(option)}" for option in options)
 
 
-def _quote_path(path: str) -> str:
+def quote_path(path: str) -> str:
     """Quote a path for an ssh option: ssh splits values at spaces, and expands tokens that start with %."""
     return '"' + path.replace("%", "%%") + '"'

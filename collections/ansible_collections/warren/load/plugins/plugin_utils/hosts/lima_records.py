@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Parses the output of `limactl list --format json` from Lima 1.0 to 2.2 into uniform records. Does no I/O.
+"""Parses the output of `limactl list --format json` from Lima 1.0 to 2.3 into uniform records. Does no I/O.
 
 Each line describes one instance. Any key may be missing: an instance without a readable lima.yaml has almost none.
 """
@@ -14,9 +14,11 @@ import hashlib
 import ipaddress
 import os
 import re
+import shlex
 import typing as t
 
 from ...module_utils.text import untrusted
+from .host_keys import quote_path
 
 ROLES = {"manager": "managers", "worker": "workers", "generator": "generators"}
 """Maps each Warren role to the inventory group of its hosts."""
@@ -30,7 +32,9 @@ _FACTS = (
     *("networks", "plain", "protected", "user", "user_home"),
 )
 
-# Skip host key checks on loopback: different VMs reuse the same ports, and Lima records no host key to pin.
+KNOWN_HOSTS = "ssh.known_hosts"  # in the folder of a VM that Lima 2.3 or later has started
+PINNED = "-F none -o IdentitiesOnly=yes -o StrictHostKeyChecking=yes"
+# Without that file, skip host key checks on loopback: different VMs reuse the same ports.
 ON_LOOPBACK = (
     "-F none -o IdentitiesOnly=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR"
 )
@@ -178,11 +182,12 @@ def internal_name(instance: Instance) -> str:
     return f"{instance['hostname']}.internal" if "user-v2" in instance["networks"] and instance["hostname"] else ""
 
 
-def connection_variables(instance: Instance, connect_with: str = "direct") -> dict[str, object]:
+def connection_variables(instance: Instance, connect_with: str = "direct", known_hosts: str = "") -> dict[str, object]:
     """Return the Ansible variables for logging in to the instance, or an empty dict if it is not running.
 
     ``direct`` sets the address, port, user and key explicitly. ``ssh_config`` uses Lima's ssh.config without connection
     sharing. Neither mode touches Lima's SSH control master, which carries the VM's port forwards.
+    ``known_hosts`` is the file in which Lima has pinned the host key, if any.
     """
     if not reachable(instance):
         return {}
@@ -194,13 +199,17 @@ def connection_variables(instance: Instance, connect_with: str = "direct") -> di
             "ansible_ssh_common_args": f'-F "{file}" -o ControlPath=none',
         }
     address = instance["ssh_address"] or "127.0.0.1"
+    arguments = ON_LOOPBACK if is_loopback(address) else ELSEWHERE
+    if known_hosts:
+        alias, file = f"HostKeyAlias={instance['hostname']}", f"UserKnownHostsFile={quote_path(known_hosts)}"
+        arguments = f"{PINNED} {shlex.join(['-o', alias, '-o', file])}"
     return {
         "ansible_connection": "ssh",
         "ansible_host": address,
         "ansible_port": instance["ssh_port"],
         "ansible_user": instance["user"],
         "ansible_ssh_private_key_file": instance["identity_file"],
-        "ansible_ssh_common_args": ON_LOOPBACK if is_loopback(address) else ELSEWHERE,
+        "ansible_ssh_common_args": arguments,
     }
 
 
@@ -235,7 +244,7 @@ def name_matches(instance: Instance, names: t.Sequence[str]) -> bool:
 
 
 def mac_address(machine_id: str, folder: str) -> str:
-    """Return the MAC address that Lima 1.0 to 2.2 derives for the first user-v2 interface of the VM in ``folder``.
+    """Return the MAC address that Lima 1.0 to 2.3 derives for the first user-v2 interface of the VM in ``folder``.
 
     This address differs from the one in the `network` field of limactl's record.
     """

@@ -4,7 +4,7 @@ lima_hosts_asked: "{{ lookup('warren.load._hosts') }}"
 # The limactl program. The inventory plugin reads the same environment variable.
 lima_hosts_limactl: "{{ lookup('ansible.builtin.env', 'WARREN_LOAD_LIMACTL') | default('limactl', true) }}"
 lima_hosts_prefix: warren-
-lima_hosts_image: ubuntu-24.04
+lima_hosts_image: ubuntu-26.04
 # If empty, Lima's defaults apply: qemu on Linux and vz on macOS, and the controller's architecture.
 lima_hosts_vm_type: ""
 lima_hosts_arch: ""

@@ -25,11 +25,12 @@ argument_specs:
       lima_hosts_image:
         description:
           - The operating system of the VMs, V(ubuntu-24.04), V(ubuntu-26.04), V(debian-12) or V(debian-13).
+          - On an Intel Mac, V(ubuntu-26.04) needs macOS 15.5, or else QEMU.
           - >-
             To use your own image, give a list in the format of C(images) in C(lima.yaml), such as V([{location:
             /srv/images/mine.qcow2}]).
         type: raw
-        default: ubuntu-24.04
+        default: ubuntu-26.04
       lima_hosts_vm_type:
         description: The VM type, V(qemu) or V(vz). By default Lima chooses, which means V(vz) on macOS.
         type: str

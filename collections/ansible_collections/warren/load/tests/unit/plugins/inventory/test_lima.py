@@ -153,6 +153,18 @@ def inventory(
     return Listing(*stub.cli.run(arguments, environment, stub.folder))
 
 
+def test_the_host_key_that_lima_has_pinned_is_checked(stub: Stub) -> None:
+    (folder := stub.folder / "100% a vm").mkdir()
+    record = {"name": "a.b", "hostname": "lima-a-b", "dir": str(folder), "status": "Running", "sshLocalPort": 2222}
+    stub.says("list --format json", json.dumps(record | {"config": {"user": {"name": "dev"}}}))
+    assert "StrictHostKeyChecking=no" in inventory(stub).hosts["a.b"]["ansible_ssh_common_args"]
+    (folder / "ssh.known_hosts").touch()
+    assert shlex.split(inventory(stub).hosts["a.b"]["ansible_ssh_common_args"])[1::2] == [
+        *("none", "IdentitiesOnly=yes", "StrictHostKeyChecking=yes", "HostKeyAlias=lima-a-b"),
+        f'UserKnownHostsFile="{stub.folder}/100%% a vm/ssh.known_hosts"',
+    ]
+
+
 @pytest.mark.parametrize("version", VERSIONS)
 def test_a_running_manager_of_each_version(stub: Stub, version: str) -> None:
     stub.replays(version, "list-running" if version != "v2.2.0" else "list-one-running")
