@@ -65,7 +65,7 @@ def tags(instance: dict[str, Any]) -> dict[str, str]:
 @pytest.mark.long
 def test_aws_from_up_to_down(aws_cloud: tuple[Cloud, Aws]) -> None:
     cloud, account = aws_cloud
-    account.ec2.run_instances(ImageId="ami-0debian12", MinCount=1, MaxCount=1, InstanceType="t3.small")
+    account.ec2.run_instances(ImageId="ami-0debian13", MinCount=1, MaxCount=1, InstanceType="t3.small")
     before = account.everything()
     size = {"managers": 1, "workers": 2}
 
@@ -265,7 +265,7 @@ def test_aws_hosts_are_not_hidden_by_a_changed_region(aws_cloud: tuple[Cloud, Aw
     cloud, account = aws_cloud
     ours = {"warren-load-run": "cluster-1", "warren-load-role": "manager", "warren-load-owner": "me.here"}
     tagged = [{"ResourceType": "instance", "Tags": [{"Key": key, "Value": value} for key, value in ours.items()]}]
-    account.ec2.run_instances(ImageId="ami-0debian12", MinCount=2, MaxCount=2, TagSpecifications=tagged)
+    account.ec2.run_instances(ImageId="ami-0debian13", MinCount=2, MaxCount=2, TagSpecifications=tagged)
     account.denied_regions = {"us-east-1"}
     move(cloud.inventory / "aws_ec2.yml", "eu-central-1", "eu-west-1")
 
@@ -309,7 +309,7 @@ def test_aws_hosts_get_the_architecture_and_root_device_that_they_need(aws_cloud
     assert {
         each["InstanceType"]: (each["ImageId"], [disk["DeviceName"] for disk in each["BlockDeviceMappings"]])
         for each in account.instances()
-    } == {"c6i.large": ("ami-0ubuntu", ["/dev/sda1"]), "t4g.medium": ("ami-0debian12arm", ["/dev/xvda"])}
+    } == {"c6i.large": ("ami-0ubuntu", ["/dev/sda1"]), "t4g.medium": ("ami-0debian13arm", ["/dev/xvda"])}
 
 
 @on_aws
@@ -375,7 +375,7 @@ def test_a_deprecated_hetzner_image_is_refused_by_the_plan(hetzner_cloud: tuple[
     api.image["deprecation"] = {"announced": "2026-10-01T00:00:00Z", "unavailable_after": "2027-01-01T00:00:00Z"}
     refused = cloud.play("hosts-up", workers=1)
     assert (refused.returncode, counts(api)) == (2, {})
-    assert "Hetzner has deprecated the image debian-12" in refused.output
+    assert "Hetzner has deprecated the image debian-13" in refused.output
 
 
 @on_hetzner

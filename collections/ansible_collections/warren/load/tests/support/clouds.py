@@ -37,24 +37,24 @@ REGION = "eu-central-1"
 # moto's server is an HTTPServer, which would look up the name of 127.0.0.1.
 MOTO_SERVER = "import socket; socket.getfqdn = lambda name='': name; from moto.server import main; main()"
 DEBIAN = {
-    "ami_id": "ami-0debian12",
+    "ami_id": "ami-0debian13",
     "state": "available",
     "public": True,
     "owner_id": "136693071363",
-    "image_location": "amazon/debian-12-amd64-20251112-2294",
+    "image_location": "amazon/debian-13-amd64-20251112-2294",
     "root_device_type": "ebs",
     "root_device_name": "/dev/xvda",
-    "description": "Debian 12",
+    "description": "Debian 13",
     "image_type": "machine",
     "platform": None,
     "architecture": "x86_64",
-    "name": "debian-12-amd64-20251112-2294",
+    "name": "debian-13-amd64-20251112-2294",
     "virtualization_type": "hvm",
     "hypervisor": "xen",
     "sriov": "simple",
     "creation_date": "2025-11-12T00:00:00.000Z",
 }
-DEBIAN_ARM = DEBIAN | {"ami_id": "ami-0debian12arm", "architecture": "arm64", "name": "debian-12-arm64-20251112-2294"}
+DEBIAN_ARM = DEBIAN | {"ami_id": "ami-0debian13arm", "architecture": "arm64", "name": "debian-13-arm64-20251112-2294"}
 UBUNTU = DEBIAN | {"ami_id": "ami-0ubuntu", "name": "ubuntu-noble", "root_device_name": "/dev/sda1"}
 
 

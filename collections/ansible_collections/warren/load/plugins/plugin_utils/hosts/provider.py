@@ -144,7 +144,7 @@ class Provider(abc.ABC):
     needs: t.Mapping[str, str]  # Python packages: import name to PyPI name
     secrets: tuple[str, ...] = ()  # the environment variables for credentials; at least one must be set
     types: t.Mapping[str, str]
-    image = "debian-12"
+    image = "debian-13"
     currency: str
     prices: t.ClassVar[t.Mapping[str, float]] = {}  # hourly price by machine type; empty if the API provides prices
     has_spot = False

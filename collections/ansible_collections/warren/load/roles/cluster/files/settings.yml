@@ -185,7 +185,7 @@ Creating hosts:
     scope: new_hosts
     ansible_type: raw
   machine_image:
-    description: Machine image of cloud hosts. On AWS, give the AMI id. By default the newest Debian 12.
+    description: Machine image of cloud hosts. On AWS, give the AMI id. By default the newest Debian 13.
     scope: new_hosts
   machine_disk:
     description: Disk size of AWS hosts in GB.

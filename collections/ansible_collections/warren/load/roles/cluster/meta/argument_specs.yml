@@ -122,7 +122,7 @@ argument_specs:
           and C(generators). C(docs/clouds.md) has the defaults.
         type: raw
       warren_load_machine_image:
-        description: Machine image of cloud hosts. On AWS, give the AMI id. By default the newest Debian 12.
+        description: Machine image of cloud hosts. On AWS, give the AMI id. By default the newest Debian 13.
         type: str
       warren_load_machine_disk:
         description: Disk size of AWS hosts in GB. Integer, 8 to 10000.

@@ -452,8 +452,8 @@ def test_the_commands_of_the_guides_are_valid_for_warren_1_6(guide, provider, wo
         ([{"architecture": "x86"}, {"architecture": "arm", "deprecated": "2026-01-01T00:00:00Z"}], ""),
         ([{"architecture": "x86", "deprecation": {"announced": "2026-01-01T00:00:00Z"}}], "deprecated the image"),
         ([{"architecture": "x86", "deprecated": "2026-01-01T00:00:00Z"}], "deprecated the image"),
-        ([{"architecture": "arm"}], "no image debian-12 for x86:"),
-        ([], "no image debian-12:"),
+        ([{"architecture": "arm"}], "no image debian-13 for x86:"),
+        ([], "no image debian-13:"),
     ],
 )
 def test_hetzner_must_still_offer_the_image(images, error):
