@@ -18,6 +18,7 @@ options:
 
 from ansible.plugins.lookup import LookupBase
 
+from ..module_utils.node.system import reservations
 from ..plugin_utils.ansible_glue import ansible_compat
 from ..plugin_utils.ansible_glue.variables import Variables, controller_of, generator_of, magic_variables
 
@@ -26,6 +27,7 @@ MARKER = "_load_added"
 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[str]:
+        reservations.prepare()  # ansible-playbook itself evaluates this for its first play, before it forks a worker
         magic = magic_variables(variables)
         if "ansible_limit" in magic and "hostvars" in magic:  # the first play has no hostvars, and needs none
             ansible_compat.exempt_from_limit(magic["hostvars"], MARKER)

@@ -7,10 +7,12 @@
 from __future__ import annotations
 
 import gc
+from collections.abc import Iterator
 
 import hypothesis
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.node.system import reservations
 from ansible_collections.warren.load.plugins.plugin_utils.ansible_glue import shell
 from ansible_collections.warren.load.plugins.plugin_utils.settings import follow_up
 
@@ -25,6 +27,15 @@ gc.set_threshold(50_000)
 def _no_earlier_task():
     """Ansible forks for each task, so that none sees the cluster of an earlier one."""
     follow_up._selected_by_play.clear()
+
+
+@pytest.fixture(autouse=True)
+def _no_lasting_reservation() -> Iterator[None]:
+    """This process outlives a playbook, and would keep ports and ranges from the others."""
+    yield
+    for held in reservations._sockets.values():
+        while held:
+            held.pop().close()
 
 
 @pytest.fixture

@@ -9,6 +9,7 @@ import ipaddress
 import re
 from collections.abc import Iterable, Sequence
 
+from ..system import reservations
 from .iproute import Interface, Route
 from .model import NetnsError, Network
 
@@ -56,9 +57,9 @@ def find_conflict(cidr: str, interfaces: Sequence[Interface], routes: Sequence[R
     return ""
 
 
-def find_free_range(interfaces: Sequence[Interface], routes: Sequence[Route], own_interface: str) -> str:
-    """Return the first default address range that is not in use. If all are in use, return the first one."""
-    return next(
-        (cidr for cidr in DEFAULT_RANGES if not find_conflict(cidr, interfaces, routes, own_interface)),
-        DEFAULT_RANGES[0],
-    )
+def reserve_free_range(
+    interfaces: Sequence[Interface], routes: Sequence[Route], own_interface: str, ranges: Iterable[str] = DEFAULT_RANGES
+) -> str:
+    """Reserve and return the first of the ranges that is neither in use nor reserved. Return "" if there is none."""
+    unused = (cidr for cidr in ranges if not find_conflict(cidr, interfaces, routes, own_interface))
+    return next(filter(reservations.reserve_range, unused), "")

@@ -18,7 +18,7 @@ from ..state import state_folder
 from ..system import namespaces, process_table
 from . import iproute
 from .cgroups import cgroup_mounts, make_cgroup, remove_cgroups
-from .ip_ranges import AUTO, assign_addresses, find_conflict, find_free_range
+from .ip_ranges import AUTO, DEFAULT_RANGES, assign_addresses, find_conflict, reserve_free_range
 from .model import HostChanges, NetnsError, Network, NetworkSpec, SimulatedHost, check_owner, read
 
 CONTAINERD_ROOT = "/var/lib/containerd"
@@ -78,9 +78,8 @@ class NetworkResources:
             check_owner(network, spec.owner, self.name)
         interfaces, routes = iproute.ip_json("address"), iproute.ip_json("route", "show", "table", "all")
         if spec.range == AUTO:
-            spec = replace(
-                spec, range=network.range if network else find_free_range(interfaces, routes, self.interface)
-            )
+            cidr = network.range if network else reserve_free_range(interfaces, routes, self.interface)
+            spec = replace(spec, range=cidr or DEFAULT_RANGES[0])
         if network and network.range != spec.range:
             raise NetnsError(
                 f"warren_load_netns_range is {spec.range}, but the existing hosts use {network.range}: take them "

@@ -93,14 +93,14 @@ def _digest(cluster_dir: str) -> str:
 
 
 def _free_range(cluster_dir: str) -> ipaddress.IPv4Network:
-    """Return an unused range. The folder decides where the search begins, so a sandbox tends to keep its addresses."""
+    """Reserve an unused range. The folder decides where the search begins, so a sandbox tends to keep it."""
     ranges = list(_POOL.subnets(new_prefix=_PREFIX_LENGTH))
     start = int(_digest(cluster_dir), 16) % len(ranges)
     in_use = iproute.ip_json("address"), iproute.ip_json("route", "show", "table", "all")
     spares = (next(ipaddress.IPv4Network(cidr).subnets(new_prefix=_PREFIX_LENGTH)) for cidr in ip_ranges.DEFAULT_RANGES)
-    for candidate in (*ranges[start:], *ranges[:start], *spares):
-        if not ip_ranges.find_conflict(str(candidate), *in_use, interface(cluster_dir)):
-            return candidate
+    candidates = map(str, (*ranges[start:], *ranges[:start], *spares))
+    if cidr := ip_ranges.reserve_free_range(*in_use, interface(cluster_dir), candidates):
+        return ipaddress.IPv4Network(cidr)
     raise NetnsError(f"This machine's routes cover {_POOL} and {ip_ranges.DEFAULT_RANGES[0]}.")
 
 

@@ -9,7 +9,7 @@ import ipaddress
 import re
 import typing as t
 
-from ....module_utils.node.system import ports
+from ....module_utils.node.system import ports, reservations
 from ..model import ManagerConfig
 from ..values import Public, truncated_text
 from .inventory import LOOPBACK, Surroundings, is_controller
@@ -58,16 +58,14 @@ def manager_addresses(
 
 
 def free_port_base(first_port: int, nodes: int) -> int:
-    """Return the start of a range of free loopback ports that is large enough for ``nodes`` nodes.
+    """Reserve a range of free loopback ports that is large enough for ``nodes`` nodes, and return its start.
 
     The search begins at ``first_port`` and goes up in steps of 100. Returns ``first_port`` if no range is free.
     """
     port_count = PORTS_PER_NODE * nodes
     bases = range(first_port, 65536 - port_count, 100)
-    return next(
-        (base for base in bases if not any(ports.is_in_use(f"127.0.0.1:{base + n}") for n in range(port_count))),
-        first_port,
-    )
+    free = (base for base in bases if not any(ports.is_in_use(f"127.0.0.1:{base + n}") for n in range(port_count)))
+    return next(filter(reservations.reserve_ports, free), first_port)
 
 
 def raft_hostname_errors(surroundings: Surroundings, hosts: list[str]) -> t.Iterator[str]:

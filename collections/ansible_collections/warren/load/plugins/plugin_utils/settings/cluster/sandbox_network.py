@@ -117,13 +117,11 @@ def inventory_hosts(settings: Settings) -> list[dict[str, object]]:
 
 
 def _free_range(name: str) -> str:
-    """Return an unused range. Each sandbox begins its search elsewhere, because it takes the range only later."""
+    """Reserve an unused range. The name decides where the search begins, so a sandbox tends to keep its addresses."""
     start = int(name.removeprefix("sb-"), 16) % len(ip_ranges.DEFAULT_RANGES)
     ranges = ip_ranges.DEFAULT_RANGES[start:] + ip_ranges.DEFAULT_RANGES[:start]
     try:
         addresses_and_routes = iproute.ip_json("address"), iproute.ip_json("route", "show", "table", "all")
     except NetnsError:
         return ranges[0]
-    return next(
-        (cidr for cidr in ranges if not ip_ranges.find_conflict(cidr, *addresses_and_routes, f"wl-{name}")), ranges[0]
-    )
+    return ip_ranges.reserve_free_range(*addresses_and_routes, f"wl-{name}", ranges) or ranges[0]

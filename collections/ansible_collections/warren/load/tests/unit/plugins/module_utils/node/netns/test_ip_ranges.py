@@ -55,7 +55,8 @@ def test_a_range_is_in_use(interfaces: list[tuple[str, str, int]], routes: list[
 
 @pytest.mark.parametrize(
     ("used", "chosen"),
-    [("10.8.0.0/16", "10.213.0.0/16"), ("10.213.4.0/24", "10.214.0.0/16"), ("10.0.0.0/8", "10.213.0.0/16")],
+    [("10.8.0.0/16", "10.213.0.0/16"), ("10.213.4.0/24", "10.214.0.0/16"), ("10.0.0.0/8", "")],
 )
-def test_the_default_range_yields_to_the_machine(used: str, chosen: str) -> None:
-    assert ip_ranges.find_free_range([], [{"dst": used, "dev": "tun0"}], "wl-us") == chosen
+def test_the_default_range_yields_to_the_machine(monkeypatch: pytest.MonkeyPatch, used: str, chosen: str) -> None:
+    monkeypatch.setattr(ip_ranges.reservations, "reserve_range", lambda _cidr: True)
+    assert ip_ranges.reserve_free_range([], [{"dst": used, "dev": "tun0"}], "wl-us") == chosen

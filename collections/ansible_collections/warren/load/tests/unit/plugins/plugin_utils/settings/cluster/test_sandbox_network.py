@@ -60,5 +60,6 @@ def test_a_damaged_network_still_exists_so_that_it_is_removed(monkeypatch):
 @pytest.mark.parametrize(("ip_json", "place"), [(lambda *_words: [], 2), (unreadable, 1)])
 def test_the_search_for_a_range_starts_at_the_name_and_skips_used_ones(monkeypatch, ip_json, place):
     monkeypatch.setattr(iproute, "ip_json", ip_json)
+    monkeypatch.setattr(ip_ranges.reservations, "reserve_range", lambda _cidr: True)
     monkeypatch.setattr(ip_ranges, "find_conflict", lambda cidr, *_used: cidr == ip_ranges.DEFAULT_RANGES[1])
     assert sandbox_network._free_range("sb-1") == ip_ranges.DEFAULT_RANGES[place]
