@@ -71,7 +71,10 @@ def offers(plan: Qualification, found: Sequence[Answer]) -> Iterator[tuple[str, 
     if ids := [defect.id for defect in asked]:
         yield f"Once you have repaired {all_of(ids)}, make a relapse fail with", option(ids)
     if ids := [answer.defect.id for answer in found if answer.state == ABSENT and not answer.listed]:
-        yield f"Absent: {', '.join(ids)}. To fail a run in which {'one' if ids[1:] else 'it'} returns, add", option(ids)
+        yield (
+            f"Known defects absent: {', '.join(ids)}. To fail a run in which {'one' if ids[1:] else 'it'} returns, add",
+            option(ids),
+        )
 
 
 def _answer(defect: Defect, plan: Qualification, parts: Sequence[PartResult]) -> Answer | None:

@@ -31,7 +31,9 @@ def _tried(defect: Defect, run: MeasuredRun) -> Sighting | None:
     if (sighting := seen(defect, run)) or not cases:
         return sighting
     if other := next((case for case in cases if case.state != WORKS), None):
-        return Sighting(0, 0, "its trial began", doubt="another case failed" if other.state == BROKEN else other.observed)
+        return Sighting(
+            0, 0, "its trial began", doubt="another case failed" if other.state == BROKEN else other.observed
+        )
     return Sighting(0, len(cases), f"{pluralize(len(cases), 'case')} tried, none broken")
 
 
