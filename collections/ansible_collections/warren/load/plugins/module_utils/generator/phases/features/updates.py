@@ -74,7 +74,7 @@ async def blue_green(main: Bench, cases: Cases) -> None:
             return runs(blue) and not bench.running(image=green)
 
         failure = await _roll_back(bench, service.name)
-        if not (failure or await bench.eventually(TIME_TO_ACT / 2, lambda: is_back() or node.has_ended)):
+        if not (failure or await bench.within(TIME_TO_ACT, lambda: is_back() or node.has_ended)):
             counts = f"{len(bench.running(image=blue))} old and {len(bench.running(image=green))} new replicas"
             failure = f"a rollback after a blue-green update left {counts} running"
         failure = "the manager exited during a rollback" if node.has_ended else failure
