@@ -21,4 +21,9 @@ options:
       their new replicas.
     type: float
     default: 30.0
+  _pulls_images:
+    description: Private to the collection. Whether any worker is real, so that a container may wait for its image.
+    type: bool
+    default: true
+    version_added: 0.11.0
 """

@@ -25,6 +25,9 @@ attributes:
   action:
     description: Has an action plugin that does all of the work on the controller.
     support: full
+  check_mode:
+    description: In check mode it prints its output but writes no files.
+    support: full
 """
 
     PROGRESS = r"""

@@ -89,3 +89,11 @@ options:
     type: bool
     default: false
 """
+
+    RETURN = r"""
+audit:
+  description: Whether the generator sent its calls on time, and the likely causes if it did not.
+  returned: always
+  type: dict
+  sample: {generator: {valid: true, reasons: [], send_lag_p99_ms: 0.4, run_delay_ms_per_s: 3.1}}
+"""

@@ -43,6 +43,8 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+extends_documentation_fragment:
+  - warren.load.run
 measurements:
   description:
     - The result of the write check.
@@ -74,37 +76,9 @@ measurements:
     unasked: 0
     broken: 0
     examples: {}
-audit:
-  description: >-
-    Always empty, because this module does not measure the generator's own delay. For that measurement, see
-    M(warren.load.latency).
-  returned: always
-  type: dict
-  sample: {}
-stopped:
-  description: Why the phase ended early.
-  returned: always
-  type: str
-  sample: the deadline of 300 s has passed
 problems:
   description: One message for each kind of violation or possible violation.
-  returned: always
-  type: list
-  elements: str
   sample: ["1 service was acknowledged and is gone (lost writes): wl-20261123-120102-4f1a-0007."]
-retries:
-  description: The number of calls that were retried, for each error message.
-  returned: always
-  type: dict
-  sample: {}
-rpcs:
-  description: >-
-    The calls of each RPC. C(answered) is a histogram, in which key N counts the calls that took about exp(N/25) ms.
-    C(failed), its subset C(refused), and C(wrong) count calls by message.
-  returned: always
-  type: dict
-  sample: {ListServices: {answered: {"17": 3}, failed: {}, refused: {}, wrong: {}}}
-  version_added: 0.3.0
 """
 
 from ..module_utils.generator.phases.faults import audit_writes

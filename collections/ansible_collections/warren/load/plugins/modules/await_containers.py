@@ -37,6 +37,7 @@ extends_documentation_fragment:
   - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
+  - warren.load._probes
 options:
   expected:
     description:
@@ -68,12 +69,6 @@ options:
       - Unless this option is V(0), two probe services are created as soon as all containers are running. The second
         probe service is created right after the first is placed, so that it measures the longest wait for the
         scheduler. See O(warren.load.latency#module:probes).
-    type: int
-    default: 0
-  probe_image:
-    description: Image of the probe services. Required if O(probes) is not V(0).
-    type: str
-    default: ""
   clock_factor:
     description: >-
       How many times faster than normal the server's timers run. Probe services are polled faster by the same factor.
@@ -106,6 +101,8 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+extends_documentation_fragment:
+  - warren.load.run
 measurements:
   description:
     - C(records) counts the run's container records, including replaced ones. C(unscheduled) and C(not_running) count
@@ -172,37 +169,6 @@ job:
   returned: with O(ask_after), if no container runs yet
   type: str
   sample: /root/.ansible_async/job-k3v9x2ab
-audit:
-  description: >-
-    Always empty, because this module does not measure the generator's own delay. For that measurement, see
-    M(warren.load.latency).
-  returned: always
-  type: dict
-  sample: {}
-stopped:
-  description: A message that says why the phase ended early, or which file the phase could not write.
-  returned: always
-  type: str
-  sample: the deadline of 300 s has passed
-problems:
-  description: Messages about non-fatal problems.
-  returned: always
-  type: list
-  elements: str
-  sample: []
-retries:
-  description: The number of calls that were retried, for each error message.
-  returned: always
-  type: dict
-  sample: {}
-rpcs:
-  description: >-
-    The calls of each RPC. C(answered) is a histogram, in which key N counts the calls that took about exp(N/25) ms.
-    C(failed), its subset C(refused), and C(wrong) count calls by message.
-  returned: always
-  type: dict
-  sample: {ListServices: {answered: {"17": 3}, failed: {}, refused: {}, wrong: {}}}
-  version_added: 0.3.0
 """
 
 from ..module_utils.generator.phases import await_containers

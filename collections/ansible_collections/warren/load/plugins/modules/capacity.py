@@ -158,6 +158,8 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+extends_documentation_fragment:
+  - warren.load.run
 measurements:
   description:
     - C(holds) is the largest size that held, and C(fails_at) is the smallest size at which Warren failed
@@ -180,33 +182,6 @@ measurements:
     summary: "holds 420 services at 50 calls/s, fails at 460: 2 of 8 heartbeats, from 2 nodes, missed their deadline"
 audit:
   description: Always empty, because the module checks the generator's own delay when it judges each size.
-  returned: always
-  type: dict
-  sample: {}
-stopped:
-  description: A message that says why the phase ended early, or which file the phase could not write.
-  returned: always
-  type: str
-  sample: the deadline of 300 s has passed
-problems:
-  description: Messages about non-fatal problems.
-  returned: always
-  type: list
-  elements: str
-  sample: []
-retries:
-  description: The number of calls that were retried, for each error message.
-  returned: always
-  type: dict
-  sample: {}
-rpcs:
-  description: >-
-    The calls of each RPC. C(answered) is a histogram, in which key N counts the calls that took about exp(N/25) ms.
-    C(failed), its subset C(refused), and C(wrong) count calls by message.
-  returned: always
-  type: dict
-  sample: {ListServices: {answered: {"17": 3}, failed: {}, refused: {}, wrong: {}}}
-  version_added: 0.3.0
 """
 
 from ..module_utils.generator.capacity import phase as capacity

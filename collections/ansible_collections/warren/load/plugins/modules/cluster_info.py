@@ -68,11 +68,8 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-leader:
-  description: The name of the leader, or null.
-  returned: success
-  type: str
-  sample: manager-1
+extends_documentation_fragment:
+  - warren.load._cluster
 unlisted_leader:
   description: >-
     A message that is set if the leader is not in O(managers) and is therefore not contacted. Otherwise the value is
@@ -80,55 +77,6 @@ unlisted_leader:
   returned: success
   type: str
   sample: ""
-managers:
-  description: Every known manager, whether it answers, and how it was authenticated.
-  returned: success
-  type: list
-  elements: dict
-  sample:
-    - name: manager-1
-      api_address: 10.0.0.1:8080
-      raft_address: 10.0.0.1:7946
-      listed: true
-      reachable: true
-      voters: {manager-1: "10.0.0.1:7946"}
-      leader: true
-      tls: false
-      how: plaintext
-      pin: null
-      pinned_now: false
-voter_addresses:
-  description: The Raft address of each of RV(voters).
-  returned: success
-  type: dict
-  sample: {manager-1: "10.0.0.1:7946", manager-2: "10.0.0.2:7946", manager-3: "10.0.0.3:7946"}
-voters:
-  description: The managers in the Raft configuration, including dead ones.
-  returned: success
-  type: list
-  elements: str
-  sample: [manager-1, manager-2, manager-3]
-dialect:
-  description: The API dialect, which determines the names of the RPCs.
-  returned: success
-  type: str
-  sample: tasks
-security:
-  description: How the answering manager was authenticated. One of V(plaintext), V(ca file) or V(pinned).
-  returned: success
-  type: str
-  sample: plaintext
-workers_ready:
-  description: The nodes that containers can be placed on.
-  returned: success
-  type: list
-  elements: str
-  sample: [worker-1, worker-2]
-nodes:
-  description: How many nodes there are in each status.
-  returned: success
-  type: dict
-  sample: {ready: 2}
 node_list:
   description:
     - One row for each node, with the age of its last heartbeat in seconds and its containers by state. C(held) is the
@@ -154,22 +102,6 @@ services:
   returned: success
   type: int
   sample: 50
-services_foreign:
-  description: Names of services that were not created by this collection.
-  returned: success
-  type: list
-  elements: str
-  sample: []
-leftovers:
-  description: The services and container records that load tests have left in the cluster, by run id.
-  returned: success
-  type: dict
-  sample: {20261122-101010-00aa: {services: 50, containers: 150}}
-retries:
-  description: The number of calls that were retried, for each error message.
-  returned: success
-  type: dict
-  sample: {}
 in_use:
   description: A message that says who is testing the cluster, and since when.
   returned: when one of RV(claims) is still active
@@ -196,17 +128,6 @@ claims:
       seconds: 900
       renewed: 1795430482.3
       goes_on: true
-time:
-  description: >-
-    The Unix time by the leader's clock. The value can be a few seconds old, and is V(0) if no node is registered.
-  returned: success
-  type: float
-  sample: 1795430462.1
-container_records:
-  description: The number of container records, including those of deleted services.
-  returned: success
-  type: int
-  sample: 150
 container_ids:
   description: >-
     The ids of the container records, by run id. Records that belong to no run are listed under the empty string.

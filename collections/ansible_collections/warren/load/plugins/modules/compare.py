@@ -25,10 +25,6 @@ extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.controller
   - warren.load._results
-attributes:
-  check_mode:
-    description: In check mode it prints its output but writes no files.
-    support: full
 options:
   base:
     description:

@@ -84,6 +84,8 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+extends_documentation_fragment:
+  - warren.load.run
 measurements:
   description:
     - C(rate) is the number of created services, divided by the time from the first send to the last acknowledgement. If
@@ -118,37 +120,6 @@ measurements:
     service_time: {p50: {value: 3.1, unit: ms, low: 2.9, high: 3.3, n: 50}}
     reads: {calls: 6, ok: 6, rate_planned: 25.0, response_time: {p50: {value: 1.9, unit: ms, n: 6}}}
     polls: 0
-audit:
-  description: >-
-    Always empty, because this module does not measure the generator's own delay. For that measurement, see
-    M(warren.load.latency).
-  returned: always
-  type: dict
-  sample: {}
-stopped:
-  description: A message that says why the phase ended early, or which file the phase could not write.
-  returned: always
-  type: str
-  sample: the deadline of 300 s has passed
-problems:
-  description: Messages about non-fatal problems.
-  returned: always
-  type: list
-  elements: str
-  sample: []
-retries:
-  description: The number of calls that were retried, for each error message.
-  returned: always
-  type: dict
-  sample: {}
-rpcs:
-  description: >-
-    The calls of each RPC. C(answered) is a histogram, in which key N counts the calls that took about exp(N/25) ms.
-    C(failed), its subset C(refused), and C(wrong) count calls by message.
-  returned: always
-  type: dict
-  sample: {ListServices: {answered: {"17": 3}, failed: {}, refused: {}, wrong: {}}}
-  version_added: 0.3.0
 """
 
 from ..module_utils.generator.phases import create

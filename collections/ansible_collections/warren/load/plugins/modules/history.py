@@ -23,10 +23,6 @@ description:
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.controller
-attributes:
-  check_mode:
-    description: In check mode it prints its output but writes no files.
-    support: full
 options:
   results_dir:
     description: >-

@@ -74,6 +74,8 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+extends_documentation_fragment:
+  - warren.load.run
 measurements:
   description:
     - C(running_least) is the lowest percentage of the expected containers that were running at any check, and
@@ -101,37 +103,6 @@ measurements:
     records_most: 165
     records_last: 150
     churn: {percent: 10, interval: 60, purge: true, cycles: 14, late: 0, deleted: 70, created: 70, failed: 0, slow: 0}
-audit:
-  description: >-
-    Always empty, because this module does not measure the generator's own delay. For that measurement, see
-    M(warren.load.latency).
-  returned: always
-  type: dict
-  sample: {}
-stopped:
-  description: A message that says why the phase ended early, or which file the phase could not write.
-  returned: always
-  type: str
-  sample: the deadline of 300 s has passed
-problems:
-  description: Messages about non-fatal problems.
-  returned: always
-  type: list
-  elements: str
-  sample: []
-retries:
-  description: The number of calls that were retried, for each error message.
-  returned: always
-  type: dict
-  sample: {}
-rpcs:
-  description: >-
-    The calls of each RPC. C(answered) is a histogram, in which key N counts the calls that took about exp(N/25) ms.
-    C(failed), its subset C(refused), and C(wrong) count calls by message.
-  returned: always
-  type: dict
-  sample: {ListServices: {answered: {"17": 3}, failed: {}, refused: {}, wrong: {}}}
-  version_added: 0.3.0
 """
 
 from ..module_utils.generator.phases import hold

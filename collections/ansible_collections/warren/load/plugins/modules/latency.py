@@ -71,6 +71,9 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+extends_documentation_fragment:
+  - warren.load.calls
+  - warren.load.run
 measurements:
   description:
     - Times are in ms, with 95 % intervals that allow for correlation between consecutive calls. C(effective) is the
@@ -154,35 +157,6 @@ measurements:
         error_count: 0
         service_time: {p99: {value: 2.1, unit: ms, low: 1.8, high: 2.9, n: 1000}}
         response_time: {p99: {value: 2.3, unit: ms, low: 1.9, high: 3.0, n: 1000}}
-audit:
-  description: Whether the generator sent its calls on time, and the likely causes if it did not.
-  returned: always
-  type: dict
-  sample: {generator: {valid: true, reasons: [], send_lag_p99_ms: 0.4, run_delay_ms_per_s: 3.1}}
-stopped:
-  description: A message that says why the phase ended early, or which file the phase could not write.
-  returned: always
-  type: str
-  sample: the deadline of 300 s has passed
-problems:
-  description: Messages about non-fatal problems.
-  returned: always
-  type: list
-  elements: str
-  sample: []
-retries:
-  description: The number of calls that were retried, for each error message.
-  returned: always
-  type: dict
-  sample: {}
-rpcs:
-  description: >-
-    The calls of each RPC. C(answered) is a histogram, in which key N counts the calls that took about exp(N/25) ms.
-    C(failed), its subset C(refused), and C(wrong) count calls by message.
-  returned: always
-  type: dict
-  sample: {ListServices: {answered: {"17": 3}, failed: {}, refused: {}, wrong: {}}}
-  version_added: 0.3.0
 """
 
 from ..module_utils.generator.engine.arrivals import KINDS

@@ -140,81 +140,14 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+extends_documentation_fragment:
+  - warren.load._cluster
 leader:
   description: The name of the leader.
-  returned: success
-  type: str
-  sample: manager-1
-managers:
-  description: Every known manager, whether it answers, and how it was authenticated.
-  returned: success
-  type: list
-  elements: dict
-  sample:
-    - name: manager-1
-      api_address: 10.0.0.1:8080
-      raft_address: 10.0.0.1:7946
-      listed: true
-      reachable: true
-      voters: {manager-1: "10.0.0.1:7946"}
-      leader: true
-      tls: true
-      how: ca file
-      pin: 5f3a01c2
-      pinned_now: false
-voter_addresses:
-  description: The Raft address of each of RV(voters).
-  returned: success
-  type: dict
-  sample: {manager-1: "10.0.0.1:7946"}
-voters:
-  description: The managers in the Raft configuration, including dead ones.
-  returned: success
-  type: list
-  elements: str
-  sample: [manager-1]
-dialect:
-  description: The API dialect, which determines the names of the RPCs.
-  returned: success
-  type: str
-  sample: containers
 security:
   description: How the leader was authenticated. One of V(plaintext), V(ca file) or V(pinned).
-  returned: success
-  type: str
-  sample: ca file
-workers_ready:
-  description: The nodes that containers can be placed on.
-  returned: success
-  type: list
-  elements: str
-  sample: [worker-1, worker-2]
-nodes:
-  description: How many nodes there are in each status.
-  returned: success
-  type: dict
-  sample: {ready: 2}
-services_foreign:
-  description: Names of services that were not created by this collection.
-  returned: success
-  type: list
-  elements: str
-  sample: []
 leftovers:
   description: The services and container records that earlier runs left, by run id.
-  returned: success
-  type: dict
-  sample: {20261122-101010-00aa: {services: 0, containers: 150}}
-container_records:
-  description: The number of container records, including those of deleted services.
-  returned: success
-  type: int
-  sample: 150
-retries:
-  description: The number of calls that were retried, for each error message.
-  returned: success
-  type: dict
-  sample: {}
 rpcs:
   description: >-
     The calls of each RPC. C(answered) is a histogram, in which key N counts the calls that took about exp(N/25) ms.
@@ -233,9 +166,6 @@ time:
   description: >-
     The Unix time by the leader's clock. The value can be a few seconds old, and is V(0) if no node is registered. The
     time is returned even if the task fails because another run has claimed the cluster.
-  returned: success
-  type: float
-  sample: 1795430462.1
 memory:
   description: >-
     The real worker whose memory the containers fill first, with the memory that the containers need and the memory

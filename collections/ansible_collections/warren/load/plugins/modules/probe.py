@@ -81,6 +81,9 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+extends_documentation_fragment:
+  - warren.load.calls
+  - warren.load.run
 measurements:
   description:
     - Times are Unix times by the generator's clock.
@@ -126,35 +129,8 @@ measurements:
       - {leader: manager-2, start: 1763900031.13, end: 1763900059.98}
     views:
       - {time: 1763900030.94, manager: manager-2, leader: manager-2}
-audit:
-  description: Whether the generator sent its calls on time, and the likely causes if it did not.
-  returned: always
-  type: dict
-  sample: {generator: {valid: true, reasons: [], send_lag_p99_ms: 0.4, run_delay_ms_per_s: 3.1}}
-stopped:
-  description: Why the phase ended early.
-  returned: always
-  type: str
-  sample: the deadline of 300 s has passed
 problems:
   description: Messages about non-fatal problems, such as a manager that did not answer at the start.
-  returned: always
-  type: list
-  elements: str
-  sample: []
-retries:
-  description: The number of calls that were retried, for each error message.
-  returned: always
-  type: dict
-  sample: {}
-rpcs:
-  description: >-
-    The calls of each RPC. C(answered) is a histogram, in which key N counts the calls that took about exp(N/25) ms.
-    C(failed), its subset C(refused), and C(wrong) count calls by message.
-  returned: always
-  type: dict
-  sample: {ListServices: {answered: {"17": 3}, failed: {}, refused: {}, wrong: {}}}
-  version_added: 0.3.0
 """
 
 from ..module_utils.generator.phases.arguments import PATH

@@ -77,6 +77,8 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+extends_documentation_fragment:
+  - warren.load.run
 measurements:
   description:
     - Times are Unix times by the generator's clock, accurate to C(resolution) seconds.
@@ -117,37 +119,8 @@ measurements:
     ready_most: 2
     ready_end: 1
     changes: [{time: 1763900095.1, node: worker-1, status: down}]
-audit:
-  description: >-
-    Always empty, because this module does not measure the generator's own delay. For that measurement, see
-    M(warren.load.latency).
-  returned: always
-  type: dict
-  sample: {}
-stopped:
-  description: Why the phase ended early.
-  returned: always
-  type: str
-  sample: the deadline of 300 s has passed
 problems:
   description: Messages about non-fatal problems, such as unanswered polls.
-  returned: always
-  type: list
-  elements: str
-  sample: []
-retries:
-  description: The number of calls that were retried, for each error message.
-  returned: always
-  type: dict
-  sample: {}
-rpcs:
-  description: >-
-    The calls of each RPC. C(answered) is a histogram, in which key N counts the calls that took about exp(N/25) ms.
-    C(failed), its subset C(refused), and C(wrong) count calls by message.
-  returned: always
-  type: dict
-  sample: {ListServices: {answered: {"17": 3}, failed: {}, refused: {}, wrong: {}}}
-  version_added: 0.3.0
 """
 
 from ..module_utils.generator.phases.arguments import PATH

@@ -30,11 +30,6 @@ options:
       count at creation.
     type: str
     default: double
-  _pulls_images:
-    description: Private to the collection. Whether any worker is real, so that a container may wait for its image.
-    type: bool
-    default: true
-    version_added: 0.11.0
 """
 
 EXAMPLES = r"""
@@ -48,6 +43,8 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+extends_documentation_fragment:
+  - warren.load.run
 measurements:
   description:
     - C(time) runs from the first request until the last service has converged. C(unconverged) counts the services that
@@ -71,37 +68,6 @@ measurements:
     unconverged: 0
     time: {value: 9.1, unit: s, low: 9.0, high: 9.1, n: null}
     resolution: {value: 0.12, unit: s, low: null, high: null, n: 1}
-audit:
-  description: >-
-    Always empty, because this module does not measure the generator's own delay. For that measurement, see
-    M(warren.load.latency).
-  returned: always
-  type: dict
-  sample: {}
-stopped:
-  description: A message that says why the phase ended early, or which file the phase could not write.
-  returned: always
-  type: str
-  sample: the deadline of 300 s has passed
-problems:
-  description: Messages about non-fatal problems.
-  returned: always
-  type: list
-  elements: str
-  sample: []
-retries:
-  description: The number of calls that were retried, for each error message.
-  returned: always
-  type: dict
-  sample: {}
-rpcs:
-  description: >-
-    The calls of each RPC. C(answered) is a histogram, in which key N counts the calls that took about exp(N/25) ms.
-    C(failed), its subset C(refused), and C(wrong) count calls by message.
-  returned: always
-  type: dict
-  sample: {ListServices: {answered: {"17": 3}, failed: {}, refused: {}, wrong: {}}}
-  version_added: 0.3.0
 """
 
 from ..module_utils.generator.phases.rollouts import scale

@@ -69,6 +69,9 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+extends_documentation_fragment:
+  - warren.load.calls
+  - warren.load.run
 measurements:
   description:
     - C(wider) lists the loops with raised concurrency. C(highest_rate) is the highest rate that one of them sustained,
@@ -120,35 +123,8 @@ measurements:
       rate_planned: 2145.0
       response_time: {p99: {value: 2.3, unit: ms, low: 1.9, high: 3.0, n: 1000}}
     duration: 60.5
-audit:
-  description: Whether the generator sent its calls on time, and the likely causes if it did not.
-  returned: always
-  type: dict
-  sample: {generator: {valid: true, reasons: [], send_lag_p99_ms: 0.4, run_delay_ms_per_s: 3.1}}
-stopped:
-  description: Why the phase ended early.
-  returned: always
-  type: str
-  sample: the deadline of 300 s has passed
 problems:
   description: Messages about non-fatal problems, such as samples that could not be written.
-  returned: always
-  type: list
-  elements: str
-  sample: []
-retries:
-  description: The number of calls that were retried, for each error message.
-  returned: always
-  type: dict
-  sample: {}
-rpcs:
-  description: >-
-    The calls of each RPC. C(answered) is a histogram, in which key N counts the calls that took about exp(N/25) ms.
-    C(failed), its subset C(refused), and C(wrong) count calls by message.
-  returned: always
-  type: dict
-  sample: {ListServices: {answered: {"17": 3}, failed: {}, refused: {}, wrong: {}}}
-  version_added: 0.3.0
 """
 
 from ..module_utils.generator.engine.arrivals import KINDS

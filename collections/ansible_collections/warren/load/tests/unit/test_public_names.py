@@ -44,16 +44,23 @@ def return_values(specs, parent=">"):
         yield from return_values(spec.get("contains"), f"{parent}{name}.")
 
 
+def fragment_section(fragment, default):
+    file, _dot, part = fragment.removeprefix("warren.load.").partition(".")
+    module = importlib.import_module(f"ansible_collections.warren.load.plugins.doc_fragments.{file}")
+    return load(getattr(module.ModuleDocFragment, part.upper() or default))
+
+
 def plugin_names(path):
     """The plugin's options and return values. A fragment of Ansible's is one name, as its options vary by release."""
     documentation = section(path, "DOCUMENTATION")
     yield from options(documentation.get("options"))
-    yield from return_values(section(path, "RETURN"))
+    returned = dict(section(path, "RETURN"))
+    for fragment in returned.pop("extends_documentation_fragment", ()):
+        yield from return_values(fragment_section(fragment, "RETURN"))
+    yield from return_values(returned)
     for fragment in documentation.get("extends_documentation_fragment", ()):
         if fragment.startswith("warren.load."):
-            file, _dot, part = fragment.removeprefix("warren.load.").partition(".")
-            module = importlib.import_module(f"ansible_collections.warren.load.plugins.doc_fragments.{file}")
-            yield from options(load(getattr(module.ModuleDocFragment, part.upper() or "DOCUMENTATION")).get("options"))
+            yield from options(fragment_section(fragment, "DOCUMENTATION").get("options"))
         else:
             yield f"+{fragment}"
 
