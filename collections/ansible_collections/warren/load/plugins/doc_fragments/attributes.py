@@ -30,13 +30,6 @@ attributes:
     support: full
 """
 
-    PROGRESS = r"""
-attributes:
-  action:
-    description: Has an action plugin that shows progress.
-    support: full
-"""
-
     REACHING = r"""
 attributes:
   action:

@@ -59,9 +59,9 @@ attributes:
   check_mode:
     description: Supports check mode, in which it changes nothing.
     support: full
-  diff_mode:
-    description: Returns no diff.
-    support: none
+  action:
+    description: Has an action plugin that shows progress.
+    support: full
 """
 
     RETURN = r"""

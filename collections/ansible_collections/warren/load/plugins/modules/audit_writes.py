@@ -22,7 +22,6 @@ description:
     leader that acknowledged it, so that the list is up to date.
 extends_documentation_fragment:
   - warren.load.attributes
-  - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
 attributes:

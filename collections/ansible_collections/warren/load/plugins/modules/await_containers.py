@@ -34,7 +34,6 @@ description:
     create-to-running time. The percentiles are then lower bounds.
 extends_documentation_fragment:
   - warren.load.attributes
-  - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
   - warren.load._probes

@@ -22,7 +22,6 @@ description:
     containers of them. M(warren.load.cleanup) removes both.
 extends_documentation_fragment:
   - warren.load.attributes
-  - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
   - warren.load._load.clock_factor

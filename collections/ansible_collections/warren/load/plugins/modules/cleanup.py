@@ -29,7 +29,6 @@ description:
   - At the end, the module counts the services and records that remain.
 extends_documentation_fragment:
   - warren.load.attributes
-  - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
 attributes:

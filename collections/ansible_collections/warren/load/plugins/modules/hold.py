@@ -19,7 +19,6 @@ description:
   - Each check lists all services and containers. The checks are spaced so that they take at most 2 % of the time.
 extends_documentation_fragment:
   - warren.load.attributes
-  - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
   - warren.load._load.kinds

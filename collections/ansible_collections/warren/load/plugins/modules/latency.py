@@ -24,7 +24,6 @@ description:
   - Failed calls are counted by error message. The times are those of the answered calls, and note how many are missing.
 extends_documentation_fragment:
   - warren.load.attributes
-  - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
   - warren.load.calls

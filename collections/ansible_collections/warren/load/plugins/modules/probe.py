@@ -22,7 +22,6 @@ description:
   - To run this module concurrently with another, give it its own O(work_dir).
 extends_documentation_fragment:
   - warren.load.attributes
-  - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
 options:

@@ -25,7 +25,6 @@ description:
   - To run this module concurrently with another, give it its own O(work_dir).
 extends_documentation_fragment:
   - warren.load.attributes
-  - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
   - warren.load._load.clock_factor

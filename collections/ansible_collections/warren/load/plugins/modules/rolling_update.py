@@ -20,7 +20,6 @@ description:
   - Writes one row for each poll to C(STEP-samples.csv.gz).
 extends_documentation_fragment:
   - warren.load.attributes
-  - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
   - warren.load._rollout

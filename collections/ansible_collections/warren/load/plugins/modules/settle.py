@@ -19,7 +19,6 @@ description:
   - M(warren.load.cleanup) removes what is left.
 extends_documentation_fragment:
   - warren.load.attributes
-  - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
 options:

@@ -29,7 +29,6 @@ description:
   - Failed calls are counted by error message, and excluded from rates and percentiles.
 extends_documentation_fragment:
   - warren.load.attributes
-  - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
   - warren.load.calls
