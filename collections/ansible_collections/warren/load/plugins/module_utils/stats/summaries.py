@@ -7,18 +7,21 @@
 from __future__ import annotations
 
 import math
+import statistics
 import typing as t
 from itertools import pairwise
 
 from ..records.figures import Figure, Spread
 from ..records.record import ABSENT
-from .means import mean_interval
+from .correlation import MIN_RELIABLE_SIZE, effective_size, effective_size_beyond
 from .quantiles import nearest_rank, quantile, quantile_interval, samples_to_bound
+from .shifts import student_critical_value
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Sequence
 
 PERCENTILES = {"p50": 0.50, "p90": 0.90, "p95": 0.95, "p99": 0.99, "p999": 0.999}
+MIN_EFFECTIVE_SIZE = 6  # minimum effective sample size for a confidence interval
 
 
 def _rounded(value: float | None) -> float | None:
@@ -147,3 +150,29 @@ def censored(spread: Spread, least: float | None) -> Spread:
         if statistic.value is not None and (name == "mean" or statistic.value >= least):
             statistic.at_least = True
     return spread
+
+
+def mean_interval(values: Sequence[float]) -> tuple[float, float | None, float | None]:
+    """Return ``(mean, low, high)`` for samples in measurement order. The bounds are None if there are too few samples.
+
+    If no sample is negative, as with times, the interval is computed on a log scale and so stays positive. Raises
+    ValueError if there are no samples.
+    """
+    n = len(values)
+    if n == 0:
+        raise ValueError("a mean needs at least one sample")
+    mean = math.fsum(values) / n
+    # Outliers can hide autocorrelation, so compute a second effective sample size that outliers cannot affect.
+    # This effective size depends only on whether each sample is above or below the median.
+    median_effective = effective_size_beyond(values, statistics.median(values))
+    effective = min(effective_size(values), median_effective)
+    if effective < MIN_EFFECTIVE_SIZE or median_effective < min(MIN_RELIABLE_SIZE, n / 2):
+        return mean, None, None
+    stdev, critical_t = statistics.stdev(values, mean), student_critical_value(0.05, effective - 1)
+    margin = critical_t * stdev / math.sqrt(effective)
+    if min(values) < 0 or not stdev:
+        return mean, mean - margin, mean + margin
+    factor = math.exp(margin / mean)
+    # Raise the upper bound for skew: the sample may have missed rare large values (Johnson 1978).
+    skew = math.fsum((value - mean) ** 3 for value in values) / n / stdev**2
+    return mean, mean / factor, mean * factor + max(0.0, skew) / (6 * effective) * (1 + 2 * critical_t**2)

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from ...module_utils.generator.phases import bare_nodes
-from ...module_utils.records.measurements.reproducers import BareNodesResult
+from ...module_utils.records.measurements.provoked import BareNodesResult
 from .base import Arguments, Lines, Phase, Span
 from .step import StepOptions
 

@@ -16,7 +16,7 @@ from ...module_utils.records.measurements.tree import Measurements
 from ...module_utils.records.record import ABSENT
 from ...module_utils.records.shapes import load
 from ...module_utils.text.units import number, pluralize
-from ..measure.calls.invariants import describe_reply_limit
+from ..measure.calls.final_checks import describe_reply_limit
 from ..measure.containers import probe_figures
 from ..measure.entries import Entry, fact, main_fact
 from ..measure.measures import Measure

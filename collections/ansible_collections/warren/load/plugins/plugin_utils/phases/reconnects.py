@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from ...module_utils.api.timers import LONG_BACK_OFF
-from ...module_utils.records.measurements.reproducers import ReconnectsResult
+from ...module_utils.records.measurements.provoked import ReconnectsResult
 from ...module_utils.records.measurements.tree import Measurements
 from .base import Lines, Phase, Span
 from .folding import FoldInput

@@ -12,7 +12,7 @@ from ...api import call_times
 from ...api.errors import DeadlineExceeded, NotLeader, Unreachable, WarrenError
 from ...api.schema import message
 from ...api.timers import METRICS_TICK
-from ...records.measurements.reproducers import BareNodesResult
+from ...records.measurements.provoked import BareNodesResult
 from ...records.run_names import node_prefix
 from ..polling.observing import check_run_id
 

@@ -7,7 +7,7 @@ A device is ours if its image is in the folder `disk` beside its mount point. No
 kernel frees it with its last mount.
 
 For the fault `power_loss`, module `_process` starts the manager on such a device, and unmounts it when it removes the
-data. node/faults/power_cut.py replaces the disk with a copy.
+data. node/faults/power_loss.py replaces the disk with a copy.
 """
 
 from __future__ import annotations

@@ -6,12 +6,13 @@
 from __future__ import annotations
 
 import platform
+from collections.abc import Iterator
 
 from ...records.measurements.processes import Counters, HostedContainers, MetricRange, ProcessRow, SamplerRow
 from ...records.record import NULL
 from ..processes.targets import Target
 from ..system import journald, process_table
-from . import counters, disk_and_network, heartbeat_errors, log_times, open_files, resource_sampling, rising_usage
+from . import counters, disk_and_network, growth_rates, heartbeat_errors, log_times, open_files, resource_sampling
 from .growth_rates import MIN_COUNT_WINDOW, MIN_MEMORY_WINDOW, count_growth, memory_growth, values_at
 from .log_lines import LogPosition
 from .row_figures import measurement, megabytes
@@ -20,6 +21,7 @@ from .series_files import ProcessSeries, read_metric
 RAFT_COMMITS = "warren_raft_commit_duration_seconds"
 # The CPU seconds that the sampler's benchmark takes on a typical host. An emulated CPU takes ten times as long.
 TYPICAL_BENCHMARK_SECONDS = 0.005
+SLACK = 2.0  # seconds by which the end of a node and that of its containerd may seem to differ, besides one interval
 
 
 def row_from_samples(
@@ -84,7 +86,7 @@ def row_from_samples(
         row.open_files_growth = count_growth(series, series.open_files, window, min_seconds) or NULL
         row.goroutines_growth = count_growth(series, goroutine_samples, window, min_seconds) or NULL
         hosted_containers = (containers.count_peak or 0) if containers and target.kind == "manager" else 0
-        row.rises = rising_usage.find_rising(series, goroutine_samples, memory_window, hosted_containers)
+        row.rises = growth_rates.find_rising(series, goroutine_samples, memory_window, hosted_containers)
     if target.kind == "manager":
         row.metrics = {
             name: values
@@ -250,3 +252,37 @@ def sampler_row(samples: ProcessSeries, metrics: dict[str, MetricRange], interva
 def _last_and_peak(values: list[int | None]) -> tuple[int | None, int | None]:
     readings = [value for value in values if value is not None]
     return (readings[-1], max(readings)) if readings else (None, None)
+
+
+def complete_containerd(row: ProcessRow, samples: ProcessSeries, node_samples: ProcessSeries, interval: float) -> None:
+    """Add the sum with the node's memory to a containerd's row, and leave only the exits that were its own.
+
+    An embedded containerd is part of its node, and may go down with it.
+    """
+    node_rss = dict(zip(node_samples.times, node_samples.rss))
+    if sums := [rss + node_rss[now] for now, rss in zip(samples.times, samples.rss) if now in node_rss]:
+        row.node_rss_peak = megabytes(max(sums), len(sums))
+    own_exits = [at for at, with_node in _exits(samples, node_samples, interval) if not with_node]
+    row.ended = samples.absent and samples.times[-1] in own_exits
+    row.restarts = len(own_exits) - row.ended
+
+
+def ended_with_node(samples: ProcessSeries, node_samples: ProcessSeries, interval: float, at: float) -> bool:
+    """Return whether a containerd that fell silent at the Unix time ``at`` did so because its node had ended."""
+    exits = _exits(samples, node_samples, interval)
+    return any(with_node and abs(at - last_seen) <= interval + SLACK for last_seen, with_node in exits)
+
+
+def _exits(samples: ProcessSeries, node_samples: ProcessSeries, interval: float) -> Iterator[tuple[float, bool]]:
+    """Yield the last sample's time of each containerd that ended, and whether the node that started it had ended."""
+    node_lives = _ended_lives(node_samples)
+    for first, last in _ended_lives(samples):
+        yield last, any(first <= node_last <= last + interval + SLACK for _first, node_last in node_lives)
+
+
+def _ended_lives(samples: ProcessSeries) -> list[tuple[float, float]]:
+    """Return the times of the first and last sample of each process in a series that has ended."""
+    lives: dict[tuple[int, str], tuple[float, float]] = {}
+    for now, process in zip(samples.times, samples.identities):
+        lives[process] = lives.get(process, (now, now))[0], now
+    return list(lives.values())[: None if samples.absent else -1]

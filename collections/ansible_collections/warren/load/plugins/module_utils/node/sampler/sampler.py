@@ -30,12 +30,12 @@ from ..state import state_folder
 from ..system import process_table, standalone
 from . import (
     captures,
-    containerd_rows,
     data_folder,
     disk_and_network,
     fleet_stats,
     log_lines,
     log_times,
+    process_rows,
     resource_sampling,
     retention,
     unpacking,
@@ -283,7 +283,7 @@ class _ProcessSummary:
             unpacked = data.settings.get("unpacked", {}).get(target.name)
             row = row_from_samples(target, samples, metrics, window, goroutines, min_trend_seconds, unpacked)
             if target.node:
-                containerd_rows.complete(row, samples, data.series[target.node], data.settings["interval"])
+                process_rows.complete_containerd(row, samples, data.series[target.node], data.settings["interval"])
                 self._result.rows.append(row | ProcessRow(node=target.node, host=platform.node()))
             else:
                 self._add_row(target, samples, row)
@@ -449,7 +449,7 @@ def _without_ends_of_nodes(watch: Watch, data: _SamplerData, targets: Sequence[T
 
     def is_end_of_node(at: float) -> bool:
         interval = data.settings["interval"]
-        return any(own and node and containerd_rows.ended_with_node(own, node, interval, at) for own, node in pairs)
+        return any(own and node and process_rows.ended_with_node(own, node, interval, at) for own, node in pairs)
 
     outages = [outage for outage in watch.silent if not is_end_of_node(outage[0])]
     return watch | Watch(silent=outages, ended_with_node=True) if len(outages) < len(watch.silent) else watch

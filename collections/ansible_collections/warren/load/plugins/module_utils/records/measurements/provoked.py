@@ -1,14 +1,16 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a manager did when the generator acted as its worker, to provoke a known defect."""
+"""The results of the phases that provoke a known defect of a manager, or a worker's attempts to reconnect."""
 
 from __future__ import annotations
 
+import typing as t
 from collections.abc import Sequence
 
-from ..figures import Bytes, ContainerCount, Count, Milliseconds, Moment, RecordCount, Seconds, ServiceCount
+from ..figures import Bytes, CallCount, ContainerCount, Count, Milliseconds, Moment, RecordCount, Seconds, ServiceCount
 from ..record import ABSENT, Record
+from ..shapes import Doc
 from .defects import DefectState
 
 
@@ -104,4 +106,24 @@ class ProvokeResult(Record):
     scans: Scans = ABSENT
     races: Sequence[RacedReports] = ABSENT
     started: Moment = ABSENT
+    duration: Seconds = ABSENT
+
+
+class BareNodesResult(Record):
+    """How a manager took the registrations of nodes without resources."""
+
+    manager: str = ABSENT
+    sent: CallCount = ABSENT
+    accepted: CallCount = ABSENT
+    unanswered: t.Annotated[str, Doc("The RPC at which the manager stopped answering.")] = ABSENT
+    role: t.Annotated[str, Doc("That of the last node that was sent.")] = ABSENT
+    finished: bool = ABSENT
+
+
+class ReconnectsResult(Record):
+    """How often a worker tried to connect to a manager that refused it."""
+
+    worker: str = ABSENT
+    attempts: Count = ABSENT
+    longest_wait: t.Annotated[Seconds, Doc("The longest time that certainly had no attempt.")] = ABSENT
     duration: Seconds = ABSENT

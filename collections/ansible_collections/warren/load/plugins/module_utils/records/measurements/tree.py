@@ -19,8 +19,7 @@ from .endings import Endings
 from .faults import AuditWritesResult, Failover, InjectedFaults, Loss, ProbeResult, RecoveryResult
 from .features import FeaturesResult
 from .profiles import Profiles, Site
-from .provoked import ProvokeResult
-from .reproducers import BareNodesResult, ReconnectsResult
+from .provoked import BareNodesResult, ProvokeResult, ReconnectsResult
 from .resources import Cost, HollowStats, Kept, Leaks, Published, Resources
 from .rollouts import RollingUpdateResult, ScaleResult
 from .services import AwaitResult, CleanupResult, CreateResult, DeleteResult, HoldResult, SettleResult

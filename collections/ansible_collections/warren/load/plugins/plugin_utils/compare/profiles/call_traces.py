@@ -9,11 +9,11 @@ from __future__ import annotations
 import dataclasses
 import math
 import typing as t
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
-from ....module_utils.generator.side_by_side.spec import RAFT_WAIT, Trace, trace_name
+from ....module_utils.generator.side_by_side.spec import RAFT_WAIT, STATE_MACHINE, Trace, trace_name
 from ....module_utils.text import untrusted
 from ....module_utils.text.units import quantity
 from ...profiles.pprof.profile import Frame
@@ -21,14 +21,14 @@ from ...results.stored_files import read_json
 from ..changes import FASTER, SLOWER, Change
 from .explanations import causes
 from .profile_gains import Gain, display_name
-from .profile_owners import owner, stable_name
+from .profile_owners import owner, stable_name, warren_frames
 from .profile_usage import CPU, WAITING, Stack, read_stacks
-from .state_machine import StateMachine, without_dispatch
 
 MIN_DEVIATIONS = 3.5  # a gain must exceed the sampling error this many times
 _STALL_FACTOR = 10  # the longest wait is mentioned if it is this many times the mean gain
 _PHRASES = {CPU: "uses {} more CPU", WAITING: "takes {} longer"}
 _SAVING_PHRASES = {CPU: "uses {} less CPU", WAITING: "takes {} less"}
+_Route = tuple[tuple[str, int], ...]  # Warren's functions on a stack, with their lines
 
 
 class _Samples(t.NamedTuple):
@@ -155,3 +155,42 @@ def _gains(base: _Samples, new: _Samples, method: str, *, saving: bool) -> Itera
         if stall > _STALL_FACTOR * gain and not saving:
             text += f". One call waited there for {quantity(place.longest, 'ms')}"
         yield Gain(new.kind, "managers", name, f"{text}.", 0.0, method, ms_per_call=gain, ms_in_one_call=stall)
+
+
+class StateMachine:
+    """What one side's state machine did. ``applied`` counts its stacks by the RPC that waited, as in a Trace.
+
+    One goroutine applies all writes, so its stack names no RPC. But a write's author waits for it, and a trace has
+    noted who waited while the state machine was on each path through Warren's code.
+    """
+
+    def __init__(self, applied: Mapping[str, Mapping[Stack, float]]) -> None:
+        self._writers: dict[_Route, Counter[str]] = {}
+        for writer, stacks in applied.items():
+            for stack, count in stacks.items():
+                for route in _routes(stack):
+                    self._writers.setdefault(route, Counter())[writer] += round(count)
+
+    def share(self, method: str, stack: Stack) -> float:
+        """Return the fraction of a stack's samples that applied the writes of ``method``."""
+        if not any(stable_name(frame.function) == STATE_MACHINE for frame in stack):
+            return 0.0
+        known = [self._writers[route] for route in _routes(stack) if route in self._writers]
+        return known[-1][method] / known[-1].total() if known else 0.0
+
+
+def without_dispatch(stack: Stack) -> Stack:
+    """Return a stack of the state machine from the function to which it hands a write, if there is one."""
+    frames = warren_frames(stack)
+    callees = [frame for frame in frames if stable_name(frame.function) != stable_name(frames[0].function)]
+    return stack[stack.index(callees[0]) :] if callees else stack
+
+
+def _routes(stack: Stack) -> list[_Route]:
+    """Return the route to each of Warren's frames on a stack, the shortest first."""
+    route = tuple(map(_step, warren_frames(stack)))
+    return [route[:length] for length in range(1, len(route) + 1)]
+
+
+def _step(frame: Frame) -> tuple[str, int]:
+    return stable_name(frame.function), frame.line

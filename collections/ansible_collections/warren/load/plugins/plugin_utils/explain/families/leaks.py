@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from ....module_utils.api.known_defects import RECORDS
 from ....module_utils.node.sampler.retention import GOROUTINES, MIN_REPEATED_RISE, OPEN_FILES
 from ....module_utils.text.units import all_of, number, pluralize
-from ...measure.calls.invariants import describe_reply_limit
+from ...measure.calls.final_checks import describe_reply_limit
 from ...measure.containers.record_fates import Fates, record_fates
 from ...measure.processes import kept
 from ..findings import cause_rules

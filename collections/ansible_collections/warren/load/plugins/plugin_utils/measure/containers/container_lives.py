@@ -18,6 +18,7 @@ import dataclasses
 import math
 import typing as t
 from collections import defaultdict
+from collections.abc import Iterator, Sequence
 from itertools import accumulate, pairwise
 from statistics import median
 
@@ -558,3 +559,20 @@ def _start_delays(lives: list[Life], services: t.Sequence[ServiceRow], measureme
         if life.start is not None and life.start <= await_end and (sent := services[life.service].sent) is not None
         if all(life.start < began for began, _end, _replicas in services[life.service].rollouts)
     ]
+
+
+def without_own_kills(samplers: Sequence[SamplerResult], removals: Sequence[Removal]) -> Iterator[SamplerResult]:
+    """Yield the samplers' results, with each container that the run had to kill recorded as still running.
+
+    A sampler keeps recording during the removal, because that first waits for Warren to stop the containers.
+    """
+    running_at = {name: at for result in removals for name, at in result._running_at.items()}
+    for result in samplers:
+        if not result.containerd:
+            yield result
+            continue
+        lives = []
+        for name, start, end, code, out_of_memory in result.containerd.lives:
+            killed = end is not None and end >= (running_at.get(name) or math.inf)
+            lives.append((name, start, None if killed else end, None if killed else code, out_of_memory))
+        yield result | SamplerResult(containerd=result.containerd | Watch(lives=lives))

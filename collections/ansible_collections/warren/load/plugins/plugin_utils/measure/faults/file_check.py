@@ -15,7 +15,7 @@ from ....module_utils.generator.checks import write_audit
 from ....module_utils.generator.checks.ledger import Ledger
 from ....module_utils.generator.checks.write_audit import SHOWN
 from ....module_utils.generator.checks.writes import ACKNOWLEDGED, AMBIGUOUS, REFUSED
-from ....module_utils.node.faults.power_cut import LIVE, SURVIVED
+from ....module_utils.node.faults.power_loss import LIVE, SURVIVED
 from ....module_utils.records.events import Event
 from ....module_utils.records.measurements.faults import AuditWritesResult, Canaries, SurvivingFiles, WriteCounts
 from ....module_utils.records.record import ABSENT

@@ -15,7 +15,9 @@ from contextlib import AbstractContextManager
 from ....module_utils.judge.judging import Objectives
 from ....module_utils.judge.rows import FAILED_START, ObjectiveError, load_rows
 from ....module_utils.records.measurements.capacity import CapacityResult
+from ....module_utils.records.measurements.endings import WatchedStop
 from ....module_utils.records.run_names import seed_of
+from ....module_utils.records.shapes import load
 from ....module_utils.text.units import truncate_list
 from ...ansible_glue.command_line import FROM_PARENT
 from ...display.bugs import BUGS, bug_message
@@ -32,10 +34,12 @@ from ..run import Run
 from ..stage_host import StageError, StageHost, require_success
 from ..state import Result, RunState, Written
 from ..task_variables import Variables
-from . import log_keeping, new_clusters, salvage, unclean_stops
+from . import log_keeping, new_clusters, salvage
 from .verdict import Case, Ruling, Setup, judge
 
 MAX_HOST_ERRORS = 3  # the maximum number of hosts whose errors from stopping the nodes are quoted
+# The variables in which the roles register the stop of each kind of node.
+_REGISTERED = {"manager": "manager_stop", "worker": "worker_stop"}
 
 
 class Verdict(t.TypedDict):
@@ -213,7 +217,7 @@ def finish(run: Run, host: StageHost) -> None:
         if not (written := state.written) or "results_path" not in state.report:
             return
         # A cluster that did not come up has its own verdict.
-        if stops := dict(unclean_stops.find(run.id, settings, variables) if state.plan else ()):
+        if stops := dict(_unclean_stops(run.id, settings, variables) if state.plan else ()):
             for node, stop in stops.items():
                 state.endings[node] = stop.ending
             log_keeping.keep_after_stop(settings, state, variables, stops)
@@ -279,3 +283,24 @@ def verdict(run: Run) -> Verdict:
         "summarised": bool(written and written["printed"] and errors_recorded),
         "reason": run.first_error or report.get("summary") or full_disk_message or "The run ended without a verdict.",
     }
+
+
+def _unclean_stops(run_id: str, settings: Settings, variables: Variables) -> Iterator[tuple[str, WatchedStop]]:
+    for kind, variable in _REGISTERED.items():
+        for host in settings["manager_hosts" if kind == "manager" else "worker_hosts"]:
+            result = variables.of_host(host, variable) or {}
+            if unclean := result.get("_unclean", {}).get(run_id):
+                stop = load(WatchedStop, unclean)
+                stop.ending.node = _node_name(settings, host, kind)
+                yield stop.ending.node, stop
+
+
+def _node_name(settings: Settings, host: str, kind: str) -> str:
+    """Return the name under which the node is sampled. A worker beside a manager has another than its host."""
+    names = (
+        process["name"]
+        for sampler in settings["samplers"]
+        for process in sampler["processes"]
+        if process["kind"] == kind and process["name"] in (host, f"{host}-worker")
+    )
+    return next(names, host)

@@ -22,8 +22,8 @@ from ....module_utils.records.record import ABSENT, NULL
 from ....module_utils.records.shapes import load
 from ....module_utils.records.step import StepRecord
 from ...measure import bed_failures, defects, published_targets
-from ...measure.calls import agreement, invariants, replies, rpcs, side_effects
-from ...measure.containers import container_lives, failed_starts, kill_steps, own_kills, stops, unnoticed
+from ...measure.calls import final_checks, replies, rpcs, side_effects
+from ...measure.containers import container_lives, failed_starts, kill_steps, stops, unnoticed
 from ...measure.faults import fault_episodes, fault_proof
 from ...measure.processes import (
     cost,
@@ -82,7 +82,7 @@ def fold(
     in the order in which they failed.
     """
     seen = observations or Observations()
-    seen = dataclasses.replace(seen, samplers=list(own_kills.without_own_kills(seen.samplers, seen.removed)))
+    seen = dataclasses.replace(seen, samplers=list(container_lives.without_own_kills(seen.samplers, seen.removed)))
     records = {key: load(StepRecord, record) for key, record in records.items()}
     records = stops.with_deferred_stops(fault_episodes.without_aftermath(steps, records))
     results = by_phase(steps, records)
@@ -124,7 +124,7 @@ def _measure(run: FoldInput, preflight: PreflightResult, *, is_search: bool) -> 
     sampler_errors = [error for result in seen.samplers for error in result.capture_errors]
     of_steps = {key: record.measurements for key, record in _separate(run).items() if record.measurements is not None}
     sections = Measurements(
-        workers=invariants.lost_workers(records, () if is_disrupted else seen.required_workers),
+        workers=final_checks.lost_workers(records, () if is_disrupted else seen.required_workers),
         cost=_cost(run, preflight) | seen.cost,
         hollow=_without_calls(seen.hollow),
         rpcs=rpcs.rpc_totals(
@@ -134,9 +134,9 @@ def _measure(run: FoldInput, preflight: PreflightResult, *, is_search: bool) -> 
             strict=is_strict,
             search=is_search,
         ),
-        invariants=invariants.invariant_metrics(records, measurements),
-        agreement=agreement.agreement_metrics(records, preflight.managers),
-        failing=invariants.failing_metrics(records),
+        invariants=final_checks.invariant_metrics(records, measurements),
+        agreement=final_checks.agreement_metrics(records, preflight.managers),
+        failing=final_checks.failing_metrics(records),
         replies=replies.reply_totals(records),
         published=published_targets.published_target_metrics(measurements),
         kept=kept.kept_metrics(measurements) if seen.resources else ABSENT,

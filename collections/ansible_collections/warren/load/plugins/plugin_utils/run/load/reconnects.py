@@ -14,7 +14,7 @@ from collections.abc import Callable
 from ....module_utils.api.timers import LONG_BACK_OFF
 from ....module_utils.node.netns import model
 from ....module_utils.node.system import process_table
-from ....module_utils.records.measurements.reproducers import ReconnectsResult
+from ....module_utils.records.measurements.provoked import ReconnectsResult
 from ....module_utils.text.units import pluralize
 from ...phases.reconnects import WATCH_SECONDS
 from ...phases.step import Step

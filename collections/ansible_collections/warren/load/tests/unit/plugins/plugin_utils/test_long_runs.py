@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.measure.calls import c
 from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.replay import Replay
 from ansible_collections.warren.load.plugins.plugin_utils.phases import killed_calls
 from ansible_collections.warren.load.plugins.plugin_utils.report.html import call_series, journal_series
-from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts import charts
+from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import charts
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.series import ChartedRun
 from ansible_collections.warren.load.plugins.plugin_utils.results import stored_files
 from ansible_collections.warren.load.plugins.plugin_utils.run.load.journal_so_far import catch_up

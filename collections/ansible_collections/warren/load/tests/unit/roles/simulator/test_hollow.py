@@ -26,7 +26,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dia
 from ansible_collections.warren.load.plugins.module_utils.api.errors import DeadlineExceeded, Rejected
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import MAX_REPLY_BYTES
-from ansible_collections.warren.load.plugins.module_utils.node.containers import container_kills
+from ansible_collections.warren.load.plugins.module_utils.node.calls import kill_containers_call
 from ansible_collections.warren.load.plugins.module_utils.records import hollow_log
 from ansible_collections.warren.load.plugins.module_utils.records.run_names import (
     PURGE_MARK,
@@ -741,7 +741,7 @@ def test_a_connection_pings_after_each_reply_as_grpc_go_does():
     ("gracefully", "state"), [(False, "failed"), pytest.param(True, "complete", marks=pytest.mark.slow)]
 )
 def test_an_ended_container_is_logged_and_then_reported(tmp_path, monkeypatch, gracefully, state):
-    monkeypatch.setattr(container_kills, "TIMEOUT", 3.0)
+    monkeypatch.setattr(kill_containers_call, "TIMEOUT", 3.0)
     stats_file = str(tmp_path / "stats.json")
 
     def reported(manager):
@@ -755,7 +755,7 @@ def test_an_ended_container_is_logged_and_then_reported(tmp_path, monkeypatch, g
             def until(_fleet):
                 if "running" in reported(manager) and not kill:
                     ending = asyncio.to_thread(
-                        container_kills.end_hollow, stats_file, ["a", "b"], gracefully=gracefully
+                        kill_containers_call.end_hollow, stats_file, ["a", "b"], gracefully=gracefully
                     )
                     kill.append(asyncio.create_task(ending))
                 return kill and kill[0].done() and state in reported(manager)

@@ -24,7 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.records.measurements.t
 from ansible_collections.warren.load.plugins.plugin_utils.display.blocks import Fact
 from ansible_collections.warren.load.plugins.plugin_utils.phases import capacity
 from ansible_collections.warren.load.plugins.plugin_utils.plan.scenario_files import ScenarioError
-from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts import charts
+from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import charts
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.series import ChartedRun
 from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
 from ansible_collections.warren.load.tests.support import stored_runs

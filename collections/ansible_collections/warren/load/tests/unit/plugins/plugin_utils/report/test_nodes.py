@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report import nodes, r
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import GLOBAL_EXAMPLE
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
-from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts import charts
+from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import charts
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.series import ChartedRun
 from ansible_collections.warren.load.plugins.plugin_utils.report.terminal_summary import summary
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.assembly import assemble

@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.polling.reco
 from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 from ansible_collections.warren.load.plugins.module_utils.records import journal
 from ansible_collections.warren.load.plugins.module_utils.records.run_names import failing_name
-from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.invariants import describe_reply_limit
+from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.final_checks import describe_reply_limit
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.generator.phases.conftest import RUN_ID
 
 NAME, IMAGE = failing_name(RUN_ID, 1), "registry.k8s.io/pause:3.9"

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node.faults import power_cut
-from ansible_collections.warren.load.plugins.module_utils.node.faults.power_cut import (
+from ansible_collections.warren.load.plugins.module_utils.node.faults import power_loss
+from ansible_collections.warren.load.plugins.module_utils.node.faults.power_loss import (
     NO_CLEAN_COPY,
     WRITTEN_BACK,
     PowerCut,
@@ -25,8 +25,8 @@ from ansible_collections.warren.load.tests.support.plays import eventually
 
 @pytest.fixture(autouse=True)
 def no_pauses(monkeypatch):
-    monkeypatch.setattr(power_cut, "WATCH_SECONDS", 0)
-    monkeypatch.setattr(power_cut, "COPY_PAUSE", 0)
+    monkeypatch.setattr(power_loss, "WATCH_SECONDS", 0)
+    monkeypatch.setattr(power_loss, "COPY_PAUSE", 0)
 
 
 class ScriptedDisk(LoopDisk):
@@ -94,8 +94,8 @@ def test_each_cut_loses_exactly_what_was_not_synced(disk):
             os.fsync(log.fileno())
             log.write(b"cached")
         assert cut.cut() is None
-        assert Path(disk.data, "log").read_bytes() == Path(disk.folder, power_cut.SURVIVED).read_bytes() == expected
-        assert expected + b"cached" in Path(disk.folder, power_cut.LIVE).read_bytes()
+        assert Path(disk.data, "log").read_bytes() == Path(disk.folder, power_loss.SURVIVED).read_bytes() == expected
+        assert expected + b"cached" in Path(disk.folder, power_loss.LIVE).read_bytes()
 
 
 @pytest.mark.parametrize("whole_disk", [True, False])

@@ -15,7 +15,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node.processes import embedded, supervision
 from ansible_collections.warren.load.plugins.module_utils.node.processes.targets import Target
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import containerd_rows, sampler, unpacking
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import process_rows, sampler, unpacking
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.process_rows import row_from_samples
 from ansible_collections.warren.load.plugins.module_utils.node.system import process_table
 from ansible_collections.warren.load.plugins.module_utils.records.measurements.processes import ProcessRow
@@ -47,19 +47,19 @@ def lives(*spans, absent=False):
 )
 def test_only_its_own_exits_count(own, node, exits):
     row = ProcessRow()
-    containerd_rows.complete(row, own, node, 1.0)
+    process_rows.complete_containerd(row, own, node, 1.0)
     assert (row.ended, row.restarts) == exits
 
 
 @pytest.mark.parametrize(("node_end", "excused"), [(20, True), (40, False)])
 def test_its_silence_is_no_outage_if_its_node_has_ended(node_end, excused):
     own, node = lives((0, 20), absent=True), lives((0, node_end), absent=True)
-    assert containerd_rows.ended_with_node(own, node, 1.0, 20.5) is excused
+    assert process_rows.ended_with_node(own, node, 1.0, 20.5) is excused
 
 
 def test_the_sum_is_of_one_moment():
     row = ProcessRow()
-    containerd_rows.complete(row, made([40, 90, 40]), made([150, 60, 70]), 1.0)
+    process_rows.complete_containerd(row, made([40, 90, 40]), made([150, 60, 70]), 1.0)
     assert row.node_rss_peak.value == 190
 
 

@@ -11,10 +11,11 @@ import sys
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import rising_usage
+from ansible_collections.warren.load.plugins.module_utils.node.calls import kill_step_call
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import growth_rates
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.log_lines import LevelCounts
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.series_files import ProcessSeries
-from ansible_collections.warren.load.plugins.module_utils.node.system import process_table, step_processes
+from ansible_collections.warren.load.plugins.module_utils.node.system import process_table
 
 SECONDS = range(80)
 
@@ -28,7 +29,7 @@ def risen(goroutines=lambda _second: 37, files=lambda _second: 12, memory=lambda
         private=sizes,
         open_files=[files(second) for second in SECONDS],
     )
-    return rising_usage.find_rising(series, [goroutines(second) for second in SECONDS], (10.0, 70.0))
+    return growth_rates.find_rising(series, [goroutines(second) for second in SECONDS], (10.0, 70.0))
 
 
 def test_a_steady_manager_has_no_rise():
@@ -78,7 +79,7 @@ def test_a_log_gives_the_top_of_the_crashing_stack():
 @pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
 def test_only_the_young_processes_of_the_step_are_killed():
     def start(step):
-        environment = os.environ | {step_processes.VARIABLE: step}
+        environment = os.environ | {kill_step_call.VARIABLE: step}
         argv = [sys.executable, "-S", "-c", "print(flush=True); input()"]
         process = subprocess.Popen(argv, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         process.stdout.readline()
@@ -86,8 +87,8 @@ def test_only_the_young_processes_of_the_step_are_killed():
 
     step = f"test-{os.getpid()}/own"
     with start(step) as own, start(step + "-other") as other:
-        assert step_processes.kill(step, -1) == 0
-        assert step_processes.kill(step, 600) == 1
+        assert kill_step_call.kill(step, -1) == 0
+        assert kill_step_call.kill(step, 600) == 1
         assert own.wait(10) == -9
         assert other.poll() is None
         other.kill()

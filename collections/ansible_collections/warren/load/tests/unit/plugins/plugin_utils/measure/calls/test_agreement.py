@@ -6,7 +6,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.records.step import StepRecord
-from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.agreement import agreement_metrics
+from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.final_checks import agreement_metrics
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.records.measurements.checks import Failing
 from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
-from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.invariants import describe_reply_limit
+from ansible_collections.warren.load.plugins.plugin_utils.measure.calls.final_checks import describe_reply_limit
 
 
 @pytest.mark.parametrize(

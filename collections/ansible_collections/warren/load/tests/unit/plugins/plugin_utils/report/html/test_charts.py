@@ -13,7 +13,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.pprof import reading
 from ansible_collections.warren.load.plugins.plugin_utils.report.html import charts_capacity
-from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts import BUILDERS, charts
+from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import BUILDERS, charts
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.series import ChartedRun
 from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
 from ansible_collections.warren.load.tests.support.documents import document_with

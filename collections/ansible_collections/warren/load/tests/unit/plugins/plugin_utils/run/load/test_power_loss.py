@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node.faults.power_cut import NO_CLEAN_COPY, WRITTEN_BACK
+from ansible_collections.warren.load.plugins.module_utils.node.faults.power_loss import NO_CLEAN_COPY, WRITTEN_BACK
 from ansible_collections.warren.load.plugins.plugin_utils.plan.scenario_files import ScenarioError
 from ansible_collections.warren.load.plugins.plugin_utils.run.load import after_power_cut
 from ansible_collections.warren.load.plugins.plugin_utils.run.load.steps import arguments
