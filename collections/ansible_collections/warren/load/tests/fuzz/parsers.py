@@ -33,7 +33,7 @@ from ansible_collections.warren.load.plugins.module_utils.judge.rows import Obje
 from ansible_collections.warren.load.plugins.module_utils.node.containers import containerd_events
 from ansible_collections.warren.load.plugins.module_utils.node.inspection import footprint
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import log_lines, metrics_page
-from ansible_collections.warren.load.plugins.module_utils.records import container_ids, journal
+from ansible_collections.warren.load.plugins.module_utils.records import journal
 from ansible_collections.warren.load.plugins.module_utils.text import untrusted
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import lima_records
 from ansible_collections.warren.load.plugins.plugin_utils.profiles import profile_views
@@ -47,6 +47,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.results_error 
 )
 from ansible_collections.warren.load.plugins.plugin_utils.run.end.assembly import assemble
 from ansible_collections.warren.load.tests.support import image_archives
+from ansible_collections.warren.load.tests.support.journals import service_histories
 from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 from ansible_collections.warren.load.tests.unit.fixtures.pprof import made
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.record import HERE as PROFILES
@@ -273,7 +274,7 @@ def read_journal(content: bytes) -> None:
     """As the phases after a create do."""
     events = list(journal.read(file(content)))
     Ledger(events)
-    container_ids.service_histories(events)
+    service_histories(events)
 
 
 def read_containers(content: bytes) -> None:
@@ -384,7 +385,7 @@ def database() -> bytes:
 
 SERVED = recorded("pprof/*.pb.gz")
 WILD_PROFILES = damaged(*SERVED) | damaged(*map(gzip.decompress, SERVED)) | heaps()
-VIEWS = st.sampled_from((*profile_views.VIEWS, "flame"))
+VIEWS = st.sampled_from(("top", "cum", "packages", "list", "peek", "stacks", "flame"))
 BASES = st.sampled_from(("", "heap-before.pb.gz"))
 PARSERS = (
     Parser("limactl", damaged(*recorded("limactl/*/list-*running*.stdout")), read_limactl),

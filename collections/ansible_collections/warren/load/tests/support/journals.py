@@ -7,7 +7,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.generator.polling.record_watch import TimeKeeper
 from ansible_collections.warren.load.plugins.module_utils.records import journal
+from ansible_collections.warren.load.plugins.module_utils.records.container_ids import ServiceLogs, service_row
 from ansible_collections.warren.load.plugins.module_utils.records.events import BY_TAG
 
 if t.TYPE_CHECKING:
@@ -27,3 +29,16 @@ def events_of(lines: Iterable[Mapping[str, object]]) -> list[Event]:
 def as_events(lines: Iterable[Mapping[str, object]]) -> list[Event]:
     """Return lines that have only the fields which a test needs as events, without checking them."""
     return [BY_TAG[str(line["event"])](**line) for line in lines]
+
+
+def container_times(events):
+    """Return when the polls in a journal saw each container change."""
+    keeper = TimeKeeper()
+    for event in events:
+        keeper.apply(event)
+    return keeper.times()
+
+
+def service_histories(events):
+    """Return the history of each service that had containers."""
+    return [service_row(log) for log in ServiceLogs(events).by_id.values() if log.ids]

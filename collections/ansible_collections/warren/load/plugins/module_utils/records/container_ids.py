@@ -19,11 +19,6 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterable
 
 
-def service_histories(events: Iterable[ev.Event]) -> list[ServiceRow]:
-    """Return the history of each service that had containers."""
-    return [service_row(log) for log in ServiceLogs(events).by_id.values() if log.ids]
-
-
 def service_row(log: ServiceLog) -> ServiceRow:
     return ServiceRow(
         id=log.id,

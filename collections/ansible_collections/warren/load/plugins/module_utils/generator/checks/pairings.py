@@ -14,11 +14,6 @@ from .writes import DELETE, DEPLOY, UPDATE
 if t.TYPE_CHECKING:
     from collections.abc import Iterable
 
-# The other RPCs that write a service, and why no race has them.
-NOT_RACED = {
-    "CreateService": "no other call can name the service before the create has returned its id",
-    "RollbackService": "it needs a blue-green deployment, whose promotion and rollback both crash v1.6.0",
-}
 RACED = (UPDATE, DEPLOY, DELETE)
 
 

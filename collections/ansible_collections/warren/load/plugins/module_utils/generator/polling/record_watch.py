@@ -253,14 +253,6 @@ class TimeKeeper:
         return ContainerTimes(came=dict(self._came), ended=dict(self._ended), ran=dict(self._ran))
 
 
-def container_times(events: Iterable[ev.Event]) -> ContainerTimes:
-    """Return when the polls in a journal saw each container change."""
-    keeper = TimeKeeper()
-    for event in events:
-        keeper.apply(event)
-    return keeper.times()
-
-
 @contextlib.asynccontextmanager
 async def watch_nodes(cluster: Cluster, reporter: Reporter) -> AsyncIterator[None]:
     """Tell the controller which nodes Warren lists as down during the block. Polls at most once per heartbeat."""

@@ -11,9 +11,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.polling.reco
 from ansible_collections.warren.load.plugins.module_utils.node.calls.containers_call import ids_by_run
 from ansible_collections.warren.load.plugins.module_utils.records import events as ev
 from ansible_collections.warren.load.plugins.module_utils.records import journal
-from ansible_collections.warren.load.plugins.module_utils.records.container_ids import (
-    service_histories,
-)
+from ansible_collections.warren.load.tests.support.journals import service_histories
 
 
 def record(container, service):

@@ -7,9 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.generator.polling.record_watch import container_times
-from ansible_collections.warren.load.plugins.module_utils.records.container_ids import service_histories
-from ansible_collections.warren.load.tests.support.journals import events_of
+from ansible_collections.warren.load.tests.support.journals import container_times, events_of, service_histories
 
 from ..measure.containers.test_container_lives import containers_of
 

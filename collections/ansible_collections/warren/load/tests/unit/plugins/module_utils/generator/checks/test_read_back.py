@@ -40,6 +40,12 @@ from ansible_collections.warren.load.tests.support.process_measures import mark_
 from ansible_collections.warren.load.tests.support.replicated_warren import Managers, fields_of, status
 from ansible_collections.warren.load.tests.support.virtual_clock import VirtualClock
 
+# The other RPCs that write a service, and why no race has them.
+NOT_RACED = {
+    "CreateService": "no other call can name the service before the create has returned its id",
+    "RollbackService": "it needs a blue-green deployment, whose promotion and rollback both crash v1.6.0",
+}
+
 RUN_ID = new_run_id()
 
 
@@ -660,7 +666,7 @@ FULL = {"_read_back": 4, "_full_races": True, "discard": True}
 def test_every_rpc_that_writes_a_service_is_raced_in_every_pairing_or_left_out_with_a_reason():
     writing = {name for name, method in METHODS.items() if method.write and "Service" in name}
     raced = {RPCS[change.kind] for rivals in pairings.ALL_RIVALS for change in rivals}
-    assert writing - raced == {name for name, reason in pairings.NOT_RACED.items() if reason}
+    assert writing - raced == {name for name, reason in NOT_RACED.items() if reason}
     sent = Counter()
     for rivals, count in pairings.ALL_RIVALS.items():
         sent[pairings.name(change.kind for change in rivals)] += count

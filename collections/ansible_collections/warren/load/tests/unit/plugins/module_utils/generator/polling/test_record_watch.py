@@ -11,7 +11,8 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.generator.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import settle
 from ansible_collections.warren.load.plugins.module_utils.generator.polling import record_watch
-from ansible_collections.warren.load.plugins.module_utils.records import container_ids, journal
+from ansible_collections.warren.load.plugins.module_utils.records import journal
+from ansible_collections.warren.load.tests.support.journals import container_times, service_histories
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.generator.phases.conftest import RUN_ID
 
 
@@ -25,7 +26,7 @@ def service(cluster):
 
 
 def journaled(folder):
-    (row,) = container_ids.service_histories(journal.read(folder / "journal.jsonl"))
+    (row,) = service_histories(journal.read(folder / "journal.jsonl"))
     return row
 
 
@@ -46,7 +47,7 @@ def test_records_that_end_go_and_come(service, cluster, tmp_path):
         changes.take(ours(), 20.0)
         added = cluster.add_container(service, state="pending")
         changes.take(ours(), 25.0)
-    assert record_watch.container_times(journal.read(tmp_path / "journal.jsonl")) == {
+    assert container_times(journal.read(tmp_path / "journal.jsonl")) == {
         "came": {completed.id: 10.0, deleted.id: 10.0, steady.id: 10.0, added.id: 25.0},
         "ran": {},
         "ended": {completed.id: 20.0, deleted.id: 20.0},
@@ -93,7 +94,7 @@ def test_beside_a_phase_ids_are_journaled_at_once(service, cluster, tmp_path, mo
     cost = asyncio.run(phase())
     assert cost["looks"] >= 6
     assert cost["bytes"] > 0
-    told = record_watch.container_times(journal.read(tmp_path / "journal.jsonl"))
+    told = container_times(journal.read(tmp_path / "journal.jsonl"))
     assert [count for _at, count in journaled(tmp_path)["running"]] == [3, 2]
     assert len(told["ended"]) == 1
     ran = max(told["ran"].values())

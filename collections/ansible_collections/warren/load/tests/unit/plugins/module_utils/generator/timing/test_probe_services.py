@@ -32,8 +32,8 @@ from ansible_collections.warren.load.plugins.module_utils.generator.timing.probe
     measurements,
     probe_times,
 )
-from ansible_collections.warren.load.plugins.module_utils.records import container_ids, journal
 from ansible_collections.warren.load.plugins.module_utils.records import events as ev
+from ansible_collections.warren.load.plugins.module_utils.records import journal
 from ansible_collections.warren.load.plugins.module_utils.records.measurements.calls import LatencyResult
 from ansible_collections.warren.load.plugins.module_utils.records.run_names import (
     owning_run,
@@ -43,6 +43,7 @@ from ansible_collections.warren.load.plugins.module_utils.records.run_names impo
     service_name,
 )
 from ansible_collections.warren.load.plugins.module_utils.records.shapes import load
+from ansible_collections.warren.load.tests.support.journals import service_histories
 from ansible_collections.warren.load.tests.support.lookups import look_up
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.generator.phases.conftest import (
     OTHER_RUN_ID,
@@ -122,7 +123,7 @@ def test_probes_are_timed_journaled_and_deleted(run_phase, cluster, scheduler, t
     assert cluster.services == {}
     names = {record.service_name for record in cluster.containers.values()}
     assert names == {probe_name(RUN_ID, 1 + index) for index in range(sum(step["probes"]["sent"] for step in steps))}
-    rows = container_ids.service_histories(journal.read(tmp_path / "journal.jsonl"))
+    rows = service_histories(journal.read(tmp_path / "journal.jsonl"))
     assert {container_id for row in rows for container_id in row["ids"]} == set(cluster.containers)
     assert all(row["probe"] and row["deleted"] for row in rows)
 
@@ -288,7 +289,7 @@ def test_probes_that_miss_a_limit_are_repeated_unmeasured(limited, cluster, tmp_
     ran = limited(limits)
     assert (ran.reason, cluster.services) == (reason, {})
     assert len(ran.repeated) >= least
-    rows = container_ids.service_histories(journal.read(tmp_path / "journal.jsonl"))
+    rows = service_histories(journal.read(tmp_path / "journal.jsonl"))
     assert len(rows) - len(set(ran.repeated)) == ran.probes["sent"] == sum(ran.creates["answered"].values())
     assert {container_id for row in rows for container_id in row["ids"]} == set(cluster.containers)
     assert all(row["probe"] and row["deleted"] for row in rows)

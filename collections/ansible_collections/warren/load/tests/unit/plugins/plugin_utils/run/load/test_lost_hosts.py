@@ -7,12 +7,12 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.generator.polling.record_watch import container_times
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.text.host_trouble import NO_TEMPORARY_FOLDER
 from ansible_collections.warren.load.plugins.plugin_utils.run.collected_measurements import CollectedMeasurements
 from ansible_collections.warren.load.plugins.plugin_utils.run.load import lost_hosts
 from ansible_collections.warren.load.tests.confusion.worlds import rows
+from ansible_collections.warren.load.tests.support.journals import container_times
 from ansible_collections.warren.load.tests.support.runs import Tasks
 
 WORKERS = ["worker-1", "worker-2"]

@@ -15,8 +15,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.schema import mess
 from ansible_collections.warren.load.plugins.module_utils.generator.checks import invariants
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import create
 from ansible_collections.warren.load.plugins.module_utils.generator.phases.faults import recovery
-from ansible_collections.warren.load.plugins.module_utils.records import container_ids
 from ansible_collections.warren.load.plugins.module_utils.records.journal import FAULT_OVER, read
+from ansible_collections.warren.load.tests.support.journals import service_histories
 
 from ..conftest import RUN_ID
 
@@ -266,7 +266,7 @@ def test_wrong_use():
 def test_containers_go_into_the_journal_of_the_run(look, tmp_path):
     look.over(lost=[])
     look()
-    rows = container_ids.service_histories(read(tmp_path / "journal.jsonl"))
+    rows = service_histories(read(tmp_path / "journal.jsonl"))
     assert [(row["replicas"], len(row["ids"]), row["running"][0][1]) for row in rows] == [(2, 2, 2)] * 2
 
 
