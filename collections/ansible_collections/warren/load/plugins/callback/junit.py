@@ -58,6 +58,7 @@ options:
 """
 
 import datetime
+import functools
 import os
 import platform
 import sys
@@ -133,6 +134,20 @@ _MASKED = "$REDACTED$"  # the placeholder that Ansible puts in task results in p
 _MAX_TEXT_LENGTH = 10_000  # maximum characters of a test case's message or details
 
 
+def _safely(hook: t.Callable[..., None]) -> t.Callable[..., None]:
+    """Make a hook catch its own exceptions. Otherwise Ansible would only warn, and the report would be lost."""
+
+    @functools.wraps(hook)
+    def guarded(self: CallbackModule, *args: object, **kwargs: object) -> None:
+        try:
+            hook(self, *args, **kwargs)
+        except Exception as error:
+            self.disabled = True
+            self._display.warning(f"warren.load.junit stopped writing: {type(error).__name__}: {error}")
+
+    return guarded
+
+
 class CallbackModule(CallbackBase):
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"
@@ -157,43 +172,15 @@ class CallbackModule(CallbackBase):
         self._secrets = SecretCollector()
         self._recorded_logs: dict[str, PhaseLog] = {}
 
-    # Each hook below catches its own exceptions; otherwise Ansible would only warn, and the report would be lost.
-
-    def v2_playbook_on_start(self, playbook: Playbook) -> None:
-        self._safely(self._on_playbook_start, playbook)
-
     def v2_playbook_on_play_start(self, play: Play) -> None:
         self._play = play
 
+    @_safely
     def v2_playbook_on_no_hosts_matched(self) -> None:
-        self._safely(self._set_default_path)
+        self._set_default_path()
 
-    def v2_runner_on_start(self, host: Host, task: Task) -> None:
-        self._safely(self._on_task_start, host, task)
-
-    def v2_runner_on_ok(self, result: CallbackTaskResult) -> None:
-        self._safely(self._on_ok, result)
-
-    def v2_runner_on_failed(self, result: CallbackTaskResult, ignore_errors: bool = False) -> None:
-        self._safely(self._on_failed, result, ignore_errors)
-
-    def v2_runner_on_unreachable(self, result: CallbackTaskResult) -> None:
-        self._safely(self._on_unreachable, result)
-
-    def v2_runner_on_skipped(self, result: CallbackTaskResult) -> None:
-        self._safely(self._on_skipped, result)
-
-    def v2_playbook_on_stats(self, stats: AggregateStats) -> None:
-        self._safely(self._on_playbook_end, stats)
-
-    def _safely(self, handler: t.Callable[..., None], *args: object) -> None:
-        try:
-            handler(*args)
-        except Exception as error:
-            self.disabled = True
-            self._display.warning(f"warren.load.junit stopped writing: {type(error).__name__}: {error}")
-
-    def _on_playbook_start(self, playbook: Playbook) -> None:
+    @_safely
+    def v2_playbook_on_start(self, playbook: Playbook) -> None:
         if MISSING:
             self.disabled = True
             self._display.warning(MISSING)
@@ -216,7 +203,8 @@ class CallbackModule(CallbackBase):
         self._is_load_test = any(_has_plan(play.tasks) for play in plays)
         self._add_case(self._playbook_case)
 
-    def _on_task_start(self, host: Host, task: Task) -> None:
+    @_safely
+    def v2_runner_on_start(self, host: Host, task: Task) -> None:
         self._task_start_times[ansible_compat.task_id(task), host.get_name()] = time.monotonic()
         self._set_default_path(can_wait=True)
 
@@ -244,7 +232,8 @@ class CallbackModule(CallbackBase):
         self._secrets.learn(self._play, result)
         return dict(untrusted.clean(data, lambda text: self._secrets.out_of(untrusted.sanitise_text(text))))
 
-    def _on_ok(self, result: CallbackTaskResult) -> None:
+    @_safely
+    def v2_runner_on_ok(self, result: CallbackTaskResult) -> None:
         data = result.result
         if constants.DEFAULT_STDOUT_CALLBACK.rpartition(".")[2] == "default" and (line := masked_verdict(result)):
             sys.stdout.write(f"{line}\n")
@@ -271,7 +260,8 @@ class CallbackModule(CallbackBase):
             self._record_run(action, {**data, **_run_from_arguments(result)})
         self._write()
 
-    def _on_failed(self, result: CallbackTaskResult, ignore_errors: bool) -> None:
+    @_safely
+    def v2_runner_on_failed(self, result: CallbackTaskResult, ignore_errors: bool = False) -> None:
         data = self._masked_result(result)
         message = _message(data)
         action, phase = _action_and_phase(result)
@@ -296,7 +286,8 @@ class CallbackModule(CallbackBase):
         name = f"[{host_of(result)}] {task}"
         self._add_case(JUnitCase(TASKS, name, "error", self._seconds(result), "task-failed", message, _details(data)))
 
-    def _on_unreachable(self, result: CallbackTaskResult) -> None:
+    @_safely
+    def v2_runner_on_unreachable(self, result: CallbackTaskResult) -> None:
         message = _message(self._masked_result(result))
         phase = _action_and_phase(result)[1]
         ignored = bool(getattr(result.task, "ignore_unreachable", False))
@@ -307,12 +298,14 @@ class CallbackModule(CallbackBase):
         name = f"[{host_of(result)}] is reachable"
         self._add_case(JUnitCase(HOSTS, name, "error", self._seconds(result), "unreachable", message))
 
-    def _on_skipped(self, result: CallbackTaskResult) -> None:
+    @_safely
+    def v2_runner_on_skipped(self, result: CallbackTaskResult) -> None:
         phase = _action_and_phase(result)[1]
         if phase is not None and (PHASES, phase) not in self._cases:
             self._record_phase(result, phase, "skipped", "the phase was skipped")
 
-    def _on_playbook_end(self, stats: AggregateStats) -> None:
+    @_safely
+    def v2_playbook_on_stats(self, stats: AggregateStats) -> None:
         if self._playbook_case is None:
             return
         self._set_default_path()
@@ -475,15 +468,11 @@ def _no_verdict_message() -> str:
 
 def _has_plan(blocks: t.Iterable[Block]) -> bool:
     """Return whether ``blocks`` contain, at any depth, a task that plans a load test or runs a series of them."""
-    for entry in blocks:
-        if hasattr(entry, "block"):
-            if _has_plan((*entry.block, *entry.rescue, *entry.always)):
-                return True
-        elif getattr(entry, "action", "") == "warren.load._series" or (
-            getattr(entry, "action", "") == "warren.load._run" and entry.args.get("stage") == "prepare"
-        ):
-            return True
-    return False
+    return any(
+        task.action == "warren.load._series"
+        or (task.action == "warren.load._run" and task.args.get("stage") == "prepare")
+        for task in ansible_compat.tasks_in(blocks)
+    )
 
 
 def _action_and_phase(result: CallbackTaskResult) -> tuple[str, str | None]:

@@ -445,7 +445,7 @@ def modules_in(path: str, task: Task, loader: DataLoader) -> list[str]:
 
         try:
             play = AnsiblePlay.load(source, variable_manager=task.get_variable_manager(), loader=loader)
-            return [_module_of(loaded_task) for loaded_task in _flatten(play.tasks)]
+            return [_module_of(loaded_task) for loaded_task in tasks_in(play.tasks)]
         except AnsibleError as error:
             raise ValueError(f"{_location(error) or path}: {' '.join(error.message.split()).rstrip('.')}.") from error
 
@@ -470,6 +470,6 @@ def _location(error: AnsibleError) -> str:
     return ""
 
 
-def _flatten(entries: Iterable[Block | Task]) -> Iterator[Task]:
+def tasks_in(entries: Iterable[Block | Task]) -> Iterator[Task]:
     for entry in entries:
-        yield from _flatten((*entry.block, *entry.rescue, *entry.always)) if hasattr(entry, "block") else [entry]
+        yield from tasks_in((*entry.block, *entry.rescue, *entry.always)) if hasattr(entry, "block") else [entry]
