@@ -52,12 +52,12 @@ options:
 """
 
 import datetime as dt
-import getpass
 import os
 import socket
 
 from ansible.plugins.lookup import LookupBase
 
+from ..module_utils.node.state.lock import user_name
 from ..plugin_utils.ansible_glue.variables import Variables, inventory_sources
 from ..plugin_utils.hosts import cloud_hosts, cloud_listing, cloud_plan, failures, hetzner, other_regions
 from ..plugin_utils.hosts.provider import Facts
@@ -67,11 +67,7 @@ from ..plugin_utils.settings.user_files import services_file
 
 def default_owner() -> str:
     """Return the default owner of new cloud hosts, in the form `<user>.<hostname>`."""
-    try:
-        user = getpass.getuser()
-    except KeyError, OSError:
-        user = str(os.getuid())
-    return f"{user}.{socket.gethostname().partition('.')[0]}"
+    return f"{user_name()}.{socket.gethostname().partition('.')[0]}"
 
 
 class LookupModule(LookupBase):

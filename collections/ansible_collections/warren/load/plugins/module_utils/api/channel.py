@@ -17,7 +17,7 @@ import tempfile
 import typing as t
 from pathlib import Path
 
-from ..files import implies_tls, is_issued_certificate
+from ..files import implies_tls, is_issued_certificate, replacing
 from ..records import defaults
 from ..text import untrusted
 from .errors import SecurityError, Unreachable, WarrenError
@@ -368,10 +368,8 @@ def _check_or_save_pin(address: str, digest: str, pin_file: str) -> bool:
     folder = Path(pin_file).parent
     try:
         folder.mkdir(parents=True, exist_ok=True)
-        handle, temp_path = tempfile.mkstemp(dir=folder)  # mode 0600; the rename below makes the write atomic
-        with os.fdopen(handle, "w", encoding="utf-8") as file:
-            json.dump(pins, file, indent=1, sort_keys=True)
-        Path(temp_path).replace(pin_file)
+        with replacing(pin_file, 0o600) as file:
+            file.write(json.dumps(pins, indent=1, sort_keys=True).encode())
     except OSError as error:
         raise SecurityError(
             f"the pin file {pin_file} cannot be written ({error.strerror}); set pin_file or warren_load_state_dir to "

@@ -14,6 +14,7 @@ from ansible.utils.display import Display
 from ...module_utils.generator.claims.claim import CLAIM_TIMEOUT, Claim
 from ...module_utils.node.state.lock import owner_name
 from ...module_utils.node.system import process_table
+from ...module_utils.records.cluster_view import ClaimRow
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable
@@ -26,14 +27,6 @@ class RunOwner(t.TypedDict):
     machine: str
     pid: int
     start: str
-
-
-class _ClaimFields(RunOwner):
-    service_id: str
-    run_id: str
-    since: float
-    seconds: float
-    renewed: float
 
 
 def owner(pid: int) -> RunOwner:
@@ -70,7 +63,7 @@ def find_ended(look: Callable[[], dict[str, t.Any]], *, patient: bool = True) ->
     return result, ended_ids | {claim["run_id"] for claim in claims if is_dead(claim)}
 
 
-def _expired_claims(claims: list[_ClaimFields], now: float) -> list[_ClaimFields]:
+def _expired_claims(claims: list[ClaimRow], now: float) -> list[ClaimRow]:
     """Return the claims that have expired at the leader's time ``now``."""
     machine = process_table.machine_id()
     return [claim for claim in claims if Claim(**claim).expired(now, machine)]

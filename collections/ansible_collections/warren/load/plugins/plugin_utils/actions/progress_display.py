@@ -11,7 +11,7 @@ import typing as t
 
 from ansible.utils.display import Display
 
-from ...module_utils.text import untrusted
+from ...module_utils.text import units, untrusted
 from .live_lines import NAME_WIDTH, Board, ProgressRow
 
 if t.TYPE_CHECKING:
@@ -66,7 +66,7 @@ class Lines:
             line, is_due = text, bool(text) and (last or now - shown["printed_at"] >= interval)
         else:
             stalled_seconds = now - shown["changed_at"]
-            line = f"{'no change' if text else 'starting'} for {_format_duration(int(stalled_seconds))}"
+            line = f"{'no change' if text else 'starting'} for {units.clock(stalled_seconds)}"
             next_report = next_sign_of_life(shown["printed_at"] + LOG_INTERVAL - shown["changed_at"])
             is_due = not last and stalled_seconds >= next_report
         if is_due:
@@ -90,11 +90,11 @@ class StepProgress:
     def update(self, text: str, status: dict[str, object]) -> None:
         done, total = (value if isinstance(value := status.get(key), int) else 0 for key in ("done", "total"))
         seconds = self._seconds_left(done, total, status.get("unit"))
-        time_left = "" if seconds is None else f"{_format_duration(seconds)} left"
+        time_left = "" if seconds is None else f"{units.clock(math.ceil(seconds))} left"
         self._lines.update(text, left=time_left)
         if self._live:
             percent = max(0, 100 * done // total) if total > 0 else None
-            elapsed = f"{_format_duration(time.monotonic() - self._begun_at)} so far"
+            elapsed = f"{units.clock(math.ceil(time.monotonic() - self._begun_at))} so far"
             brief = untrusted.sanitise_line(str(status.get("brief") or ""))
             row = ProgressRow(self._step, text or "starting", percent, time_left or elapsed, brief)
             self._display.display(row.encode(), screen_only=True)
@@ -125,8 +125,3 @@ class StepProgress:
         if unit == "s":
             return total - done
         return (total - done) * (now - started_at) / (done - done_at_start) if done > done_at_start else None
-
-
-def _format_duration(seconds: float) -> str:
-    minutes, whole_seconds = divmod(math.ceil(seconds), 60)
-    return f"{minutes // 60}:{minutes % 60:02}:{whole_seconds:02}" if minutes >= 60 else f"{minutes}:{whole_seconds:02}"

@@ -14,21 +14,13 @@ from collections.abc import Callable
 from ansible.errors import AnsibleConnectionFailure
 
 from ...module_utils.text.host_trouble import LOGIN_REFUSED, NO_TEMPORARY_FOLDER, TEMPORARY_FOLDER_ADVICE
-from ...module_utils.text.masking import Secrets
 from ..display.bugs import BUGS, bug_message
+from ..results.plain_data import map_strings
 from ..results.redaction import collect_secrets
 from ..settings.follow_up import advise
 from .framing import FramedAction, Result
 
 QUOTING_KEYS = ("msg", "log_tail", "_crash", "_symptom")  # the parts of a failure that quote Warren
-
-
-def _masked(value: object, secrets: Secrets) -> object:
-    if isinstance(value, dict):
-        return {key: _masked(entry, secrets) for key, entry in value.items()}
-    if isinstance(value, list):
-        return [_masked(entry, secrets) for entry in value]
-    return secrets.without_values(value) if isinstance(value, str) else value
 
 
 def unreachable_reason(error: AnsibleConnectionFailure) -> str:
@@ -59,8 +51,8 @@ def reaching[Action: FramedAction](act: Callable[t.Concatenate[Action, Result, .
         except BUGS as error:
             return {"failed": True, "msg": bug_message(error)}
         if result.get("failed"):  # any callback prints a failure, and the host did not know all secrets
-            secrets = collect_secrets(task_vars, action._templar.template)
-            masked = result | {key: _masked(result[key], secrets) for key in QUOTING_KEYS if key in result}
+            mask = collect_secrets(task_vars, action._templar.template).without_values
+            masked = result | {key: map_strings(result[key], mask) for key in QUOTING_KEYS if key in result}
             if masked != result:
                 masked.pop("exception", None)  # Ansible's own copy of the message
             return masked

@@ -91,3 +91,12 @@ def _is_name(text: str) -> bool:
 def encode(document: Mapping[str, object]) -> bytes:
     """Encode a document as indented, strict JSON in UTF-8."""
     return (json.dumps(document, indent=1, ensure_ascii=False, allow_nan=False) + "\n").encode("utf-8", "replace")
+
+
+def map_strings(value: object, change: t.Callable[[str], str]) -> object:
+    """Return a copy of JSON data with ``change`` applied to each string value."""
+    if isinstance(value, dict):
+        return {key: map_strings(entry, change) for key, entry in value.items()}
+    if isinstance(value, (list, tuple)):
+        return [map_strings(entry, change) for entry in value]
+    return change(value) if isinstance(value, str) else value

@@ -71,11 +71,8 @@ def gather_facts(path: str, name: str, pid: int | None = None) -> tuple[HostFact
 
 def open_files_limit(pid: int) -> int | None:
     """Return a process's soft limit on open files, or None if it is unknown or unlimited."""
-    try:
-        with open(os.path.join(process_table.PROC, str(pid), "limits"), encoding="utf-8") as stream:
-            match = re.search(r"^Max open files\s+(\d+)", stream.read(), re.MULTILINE)
-    except OSError:
-        return None
+    limits = process_table.read_text(os.path.join(process_table.PROC, str(pid), "limits"))
+    match = re.search(r"^Max open files\s+(\d+)", limits, re.MULTILINE)
     return int(match.group(1)) if match else None
 
 

@@ -11,7 +11,6 @@ import json
 import os
 import re
 import signal
-import socket
 import subprocess
 import time
 from collections.abc import Callable, Sequence
@@ -575,7 +574,7 @@ def _await_ready(program: SupervisedProgram, child: _Child | _Unit, began: float
     while True:
         _raise_if_exited(program, child)
         matched = matched or _log_shows(program, pattern)
-        if matched and all(accepts_connections(port) for port in program.ready_ports):
+        if matched and all(ports.accepts_connections(port) for port in program.ready_ports):
             return
         if time.monotonic() - began > timeout.seconds:
             timeout.extend_or_raise(matched)
@@ -591,7 +590,7 @@ def _watch_for_early_exit(
         _raise_if_exited(program, child)
         matched = _log_shows(program, pattern)
         timed_out = time.monotonic() - began > program.ready_timeout
-        if timed_out or matched or any(accepts_connections(port) for port in program.ready_ports):
+        if timed_out or matched or any(ports.accepts_connections(port) for port in program.ready_ports):
             return
         time.sleep(POLL)
 
@@ -702,12 +701,3 @@ def signal_process(pid: int, number: signal.Signals, group: bool) -> None:
     except PermissionError:
         if not group:  # macOS refuses a group of zombies; the caller checks that the process has ended
             raise
-
-
-def accepts_connections(address: str) -> bool:
-    host, _colon, number = address.rpartition(":")
-    try:
-        with socket.create_connection((host.strip("[]") or "127.0.0.1", int(number)), timeout=0.5):
-            return True
-    except OSError:
-        return False

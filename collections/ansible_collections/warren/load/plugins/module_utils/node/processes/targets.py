@@ -7,12 +7,11 @@ from __future__ import annotations
 
 import os
 import re
-import socket
 from collections.abc import Sequence
 from dataclasses import dataclass
 from urllib.parse import urlsplit
 
-from ..system import addresses, commands, process_table
+from ..system import addresses, commands, ports, process_table
 from . import identity, warren_nodes
 
 LOOPBACK = ("127.0.0.1", "localhost", "::1")
@@ -123,16 +122,8 @@ def serves_metrics_page(target: Target, pid: int | None) -> bool:
     if process_table.has_proc():
         return process_table.is_listening(pid, port) is not False
     lsof_output = commands.output(["lsof", "-w", "-nP", "-a", "-p", str(pid), "-iTCP", "-sTCP:LISTEN", "-Fn"])
-    ports = [addresses.parse(line[1:]).port for line in lsof_output.splitlines() if line.startswith("n")]
-    return not ports or port in ports or not _accepts_connections(url.hostname, port)
-
-
-def _accepts_connections(host: str | None, port: int) -> bool:
-    try:
-        with socket.create_connection((host, port), timeout=0.5):
-            return True
-    except OSError:
-        return False
+    own_ports = [addresses.parse(line[1:]).port for line in lsof_output.splitlines() if line.startswith("n")]
+    return not own_ports or port in own_ports or not ports.accepts_connections(f"{url.hostname}:{port}")
 
 
 def base_url(target: Target) -> str:

@@ -91,14 +91,8 @@ class ProfileRow(TypedDict, total=False):
 
 def process_cpu_seconds(pid: int) -> float | None:
     """Return the CPU seconds that a process has used, or None if unknown. Prefers schedstat, which is more precise."""
-    total = 0
-    folder = os.path.join(process_table.PROC, str(pid), "task")
-    try:
-        for thread in os.listdir(folder):
-            text = process_table.read_text(os.path.join(folder, thread, "schedstat"))
-            total += int(text.split()[0]) if text else 0
-    except (OSError, ValueError, IndexError):
-        total = 0
+    schedstats = (text.split() for text in process_table.read_thread_files(pid, "schedstat"))
+    total = sum(int(fields[0]) for fields in schedstats if fields and fields[0].isdecimal())
     if total:
         return total / 1e9
     usage = process_table.usage(pid)

@@ -300,10 +300,10 @@ def _command_head(pid: int) -> list[str]:
 
 def owner_name(pid: int | None) -> str:
     """Return the display name of a run's owner: user@host:pid, where ``pid`` is the ansible-playbook process."""
-    return f"{_user()}@{socket.gethostname()}:{pid or '?'}"
+    return f"{user_name()}@{socket.gethostname()}:{pid or '?'}"
 
 
-def _user() -> str:
+def user_name() -> str:
     try:
         return getpass.getuser()
     except (KeyError, OSError):

@@ -55,3 +55,12 @@ def describe_listener(address: str) -> str:
     # Sanitise the process name, because it is untrusted input.
     name = untrusted.sanitise_line(os.path.basename(argv[0]))[:MAX_NAME_LENGTH] if argv else ""
     return f"{name} (process {pid})" if name else "another program"
+
+
+def accepts_connections(address: str) -> bool:
+    host, _colon, number = address.rpartition(":")
+    try:
+        with socket.create_connection((host.strip("[]") or "127.0.0.1", int(number)), timeout=0.5):
+            return True
+    except OSError:
+        return False

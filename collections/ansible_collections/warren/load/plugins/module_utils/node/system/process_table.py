@@ -277,7 +277,7 @@ def parse_usage(pid: int) -> Usage | None:
     return _usage_from_proc(pid) if has_proc() else _usage_from_ps(pid)
 
 
-def _read_thread_files(pid: int, name: str) -> list[str]:
+def read_thread_files(pid: int, name: str) -> list[str]:
     """Return the text of /proc/PID/task/TID/``name`` for each thread of a process; empty if they cannot be listed."""
     folder = os.path.join(PROC, str(pid), "task")
     try:
@@ -288,7 +288,7 @@ def _read_thread_files(pid: int, name: str) -> list[str]:
 
 def cpu_wait_seconds(pid: int) -> float | None:
     """Return the total seconds that a process's threads have waited for a CPU, or None if unknown."""
-    schedstats = [text.split() for text in _read_thread_files(pid, "schedstat")]
+    schedstats = [text.split() for text in read_thread_files(pid, "schedstat")]
     nanoseconds = [int(fields[1]) for fields in schedstats if len(fields) == 3]  # skip threads that have just exited
     return sum(nanoseconds) / 1e9 if nanoseconds else None
 
@@ -311,7 +311,7 @@ def cpu_clock(pid: int) -> float | None:
 
 def is_runnable(pid: int) -> bool | None:
     """Return whether any thread of the process is running or waiting for a CPU right now; None if unknown."""
-    states = [stat.rpartition(") ")[2][:1] for stat in _read_thread_files(pid, "stat") if stat]
+    states = [stat.rpartition(") ")[2][:1] for stat in read_thread_files(pid, "stat") if stat]
     return "R" in states if states else None
 
 

@@ -28,6 +28,7 @@ from ....module_utils.text.masking import Secrets
 from ....module_utils.text.units import number
 from ...ansible_glue import bytecode, shell
 from ...display.columns import clean
+from ...results.plain_data import map_strings
 from ..model import Report, ReportedObjective
 from ..wording import log_labels
 
@@ -50,14 +51,14 @@ def report_page(report: Report, folder: Path) -> bytes:
     """Render a report as an HTML page. Its links are relative to ``folder``, where it will be stored."""
     # Mask secrets in chart text, because it comes from sample files that an older release may not have masked.
     mask = functools.cache(Secrets().out_of)
-    figures = {chart.id: _map_strings(chart.figure, mask) for chart in report.charts}
+    figures = {chart.id: map_strings(chart.figure, mask) for chart in report.charts}
     figures |= {chart.id: chart.figure for section in report.sections for chart in section.charts}
     plotly = plotly_bundle() if figures else None
     script = _read("charts.js") + _read("loader.js")
     page = _template().render(
         report=report,
         headline=_headline_objectives(report),
-        mask=lambda value: _map_strings(value, mask),
+        mask=lambda value: map_strings(value, mask),
         href=functools.partial(_href, folder),
         logs=[(label, urllib.parse.quote(path)) for label, path in log_labels(report.logs)],
         plot=_dot_plot,
@@ -118,15 +119,6 @@ def _content_security_policy(scripts: t.Sequence[str]) -> str:
         f"default-src 'none'; script-src {allowed}; style-src 'unsafe-inline'; img-src data: blob:; "
         "base-uri 'none'; form-action 'none'"
     )
-
-
-def _map_strings(value: object, change: t.Callable[[str], str]) -> object:
-    """Return a copy of JSON data with ``change`` applied to each string value."""
-    if isinstance(value, dict):
-        return {key: _map_strings(entry, change) for key, entry in value.items()}
-    if isinstance(value, (list, tuple)):
-        return [_map_strings(entry, change) for entry in value]
-    return change(value) if isinstance(value, str) else value
 
 
 def _read(name: str) -> str:

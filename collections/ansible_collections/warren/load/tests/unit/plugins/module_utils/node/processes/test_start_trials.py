@@ -10,6 +10,7 @@ import sys
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node.processes import start_trials, supervision
+from ansible_collections.warren.load.plugins.module_utils.node.system import ports
 from ansible_collections.warren.load.tests.support import panics
 from ansible_collections.warren.load.tests.support.worlds import free_port
 
@@ -69,4 +70,4 @@ def test_the_trials_count_panics_and_races_and_leave_nothing(
     start_trials.run(program, 0, starts)
     assert starts == {"attempts": attempts, "known_panics": known_panics, "races": races}
     assert [path.name for path in node.iterdir() if not path.name.startswith(".")] == []
-    assert not supervision.accepts_connections(program.ready_ports[0])
+    assert not ports.accepts_connections(program.ready_ports[0])
