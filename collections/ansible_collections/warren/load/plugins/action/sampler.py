@@ -5,11 +5,8 @@
 
 from __future__ import annotations
 
-import typing as t
-
-from ..plugin_utils.actions.recordings import ModuleReply, RecordingAction
+from ..plugin_utils.actions.recordings import RecordingAction
 
 
 class ActionModule(RecordingAction):
-    def replies(self, result: dict[str, t.Any]) -> list[ModuleReply]:
-        return [ModuleReply("sampler", self._task.args, result)]
+    module = "sampler"

@@ -9,7 +9,6 @@ there are some, because Ansible compiles it anew for every host.
 
 from __future__ import annotations
 
-import abc
 import re
 import tempfile
 import typing as t
@@ -105,19 +104,18 @@ def _one_line(error: Exception) -> str:
 
 
 class RecordingAction(FramedAction):
-    """Base class for action plugins whose module records files on the host. A subclass defines replies()."""
+    """Base class for action plugins whose module records files on the host. A subclass sets ``module``."""
 
     TRANSFERS_FILES = False
     _requires_connection = True
     _supports_check_mode = True
 
+    module: str
+
     def run(self, tmp: str | None = None, task_vars: dict[str, object] | None = None) -> dict[str, object]:
         """Run the module and fetch its files. Fetch errors go to the result's `unavailable` list and are not fatal."""
         super().run(tmp, task_vars)
         result = dict(self._execute_module(task_vars=task_vars))
-        fetch_files(self, str((task_vars or {}).get("inventory_hostname") or "the host"), self.replies(result))
+        host = str((task_vars or {}).get("inventory_hostname") or "the host")
+        fetch_files(self, host, [ModuleReply(self.module, self._task.args, result)])
         return without_records(result)
-
-    @abc.abstractmethod
-    def replies(self, result: dict[str, t.Any]) -> list[ModuleReply]:
-        """Return the parts of the module's result that may name files."""
