@@ -14,6 +14,7 @@ import struct
 import typing as t
 
 from ....node.system import namespaces
+from ..worker_trials.registry_relay import CHUNK_BYTES, copy
 from .cases import UntestedError
 
 if t.TYPE_CHECKING:
@@ -24,7 +25,6 @@ if t.TYPE_CHECKING:
 LOOPBACK, ANY = "127.0.0.1", "0.0.0.0"
 PATH = "/ready"
 TIMEOUT = 2.0  # seconds for a request
-CHUNK_BYTES = 1 << 16
 _NAME_HEADER = "X-Served-By"
 _DNS_HEADER, _DNS_RECORD = struct.Struct("!6H"), struct.Struct("!HHIH")
 _RECURSION_DESIRED, _TYPE_A, _CLASS_IN, _POINTER = 0x100, 1, 1, 0xC0
@@ -160,12 +160,6 @@ def resolve(pid: int, server: str, name: str) -> list[str] | None:
 
 async def relay(source: int, source_port: int, target: int, target_port: int) -> asyncio.Server:
     """Forward a port on loopback in the network of the process ``source`` to one in that of ``target``."""
-
-    async def copy(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        with contextlib.closing(writer), contextlib.suppress(OSError):
-            while chunk := await reader.read(CHUNK_BYTES):
-                writer.write(chunk)
-                await writer.drain()
 
     async def forward(requests: asyncio.StreamReader, client: asyncio.StreamWriter) -> None:
         with _socket(target) as connection:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import re
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Awaitable, Callable
 
 CHUNK_BYTES = 1 << 16
 # Every pull begins by looking up the tag, even if containerd has all of the image. Later requests name a digest.
@@ -45,17 +45,22 @@ class RegistryRelay:
         except OSError:
             worker.close()
             return
-        self._tasks.add(asyncio.create_task(self._copy(requests, registry)))
-        self._tasks.add(asyncio.create_task(self._copy(answers, worker, are_answers=True)))
+        self._tasks.add(asyncio.create_task(copy(requests, registry, self._count_lookups)))
+        self._tasks.add(asyncio.create_task(copy(answers, worker, lambda _chunk: self.is_open.wait())))
 
-    async def _copy(
-        self, source: asyncio.StreamReader, target: asyncio.StreamWriter, *, are_answers: bool = False
-    ) -> None:
-        with contextlib.closing(target), contextlib.suppress(OSError):
-            while chunk := await source.read(CHUNK_BYTES):
-                if are_answers:
-                    await self.is_open.wait()
-                else:
-                    self.lookups += len(_LOOKUP.findall(chunk))
-                target.write(chunk)
-                await target.drain()
+    async def _count_lookups(self, chunk: bytes) -> None:
+        self.lookups += len(_LOOKUP.findall(chunk))
+
+
+async def copy(
+    source: asyncio.StreamReader,
+    target: asyncio.StreamWriter,
+    before: Callable[[bytes], Awaitable[object]] | None = None,
+) -> None:
+    """Pass on one direction of a connection until it ends. Each chunk waits for ``before``."""
+    with contextlib.closing(target), contextlib.suppress(OSError):
+        while chunk := await source.read(CHUNK_BYTES):
+            if before:
+                await before(chunk)
+            target.write(chunk)
+            await target.drain()
