@@ -30,6 +30,7 @@ from ..run import abandoned
 from . import inheritance, supervisor
 from .display import SeriesDisplay
 from .driver import RunSpec, SeriesProgress
+from .record import names_in
 
 _PROMPTS = {
     "ask_vault_pass": "--vault-password-file",
@@ -46,7 +47,7 @@ def inherited_arguments(options: Mapping[str, object]) -> list[str]:
     Raises ResultsError if an option would prompt the user, for example for a password.
     """
     alternatives = [option for key, option in _PROMPTS.items() if options.get(key)]
-    vault_ids = [*_values(options, "vault_ids"), *constants.DEFAULT_VAULT_IDENTITY_LIST]
+    vault_ids = [*names_in(options, "vault_ids"), *constants.DEFAULT_VAULT_IDENTITY_LIST]
     alternatives += ["--vault-id NAME@FILE" for vault in vault_ids if vault.rpartition("@")[2] in _VAULT_PROMPTS]
     if alternatives:
         raise ResultsError(
@@ -54,26 +55,20 @@ def inherited_arguments(options: Mapping[str, object]) -> list[str]:
         )
     files = [*vault_ids, *filter(None, [constants.DEFAULT_VAULT_PASSWORD_FILE])]
     for key in _PASSWORD_FILES:
-        files += [options[key]] if isinstance(options.get(key), str) else _values(options, key)
+        files += [options[key]] if isinstance(options.get(key), str) else names_in(options, key)
     if stream := next((name for name in map(str, files) if _is_stream(name.rpartition("@")[2])), None):
         raise ResultsError(f"Each run reads the password again, but {stream} can be read only once: give a file.")
-    extra_vars = [argument for argument in _values(options, "extra_vars") if not _is_streamed(argument)]
+    extra_vars = [argument for argument in names_in(options, "extra_vars") if not _is_streamed(argument)]
     # Ansible must parse some source, or it would not call the plugin that restores the inventory.
-    sources = list(filter(None, _values(options, "inventory"))) or [os.devnull]
+    sources = list(filter(None, names_in(options, "inventory"))) or [os.devnull]
     # It shares one dictionary of extra variables among all its parts, but only if that is not empty.
     return options_of({**options, "extra_vars": [*extra_vars, f"{FROM_PARENT}="], "inventory": sources})
 
 
 def streamed_variables(options: Mapping[str, object], extra_vars: Mapping[str, object]) -> dict[str, object]:
     """Return the extra variables if some came from a pipe, as with ``-e @<(...)``, which a child cannot read again."""
-    streamed = any(map(_is_streamed, _values(options, "extra_vars")))
+    streamed = any(map(_is_streamed, names_in(options, "extra_vars")))
     return dict(extra_vars) if streamed else {}
-
-
-def _values(options: Mapping[str, object], key: str) -> list[str]:
-    """Return the values of a command-line option that may be repeated."""
-    values = options.get(key)
-    return list(map(str, values)) if isinstance(values, list | tuple) else []
 
 
 def _is_streamed(extra_vars: str) -> bool:
@@ -89,7 +84,7 @@ def ignored_tags(options: Mapping[str, object], own_tags: Collection[str]) -> li
     return [
         f"{option}{tag}"
         for key, option in TAG_OPTIONS.items()
-        for tag in sorted(_values(options, key))
+        for tag in sorted(names_in(options, key))
         if tag not in ("all", *own_tags)
     ]
 

@@ -41,9 +41,9 @@ MIN_ROUNDS, MAX_ROUNDS, ROUNDS_BUDGET = 12, 20, 270.0
 SIDE_BY_SIDE, SEQUENTIAL = "side by side", "sequential"
 
 
-def names_in(identity: Mapping[str, object], key: str) -> list[str]:
-    """Return an input of a series that lists names, or [] if the series has no such input."""
-    names = identity.get(key)
+def names_in(values: Mapping[str, object], key: str) -> list[str]:
+    """Return the names that an input of a series or a repeated option lists, or [] if it is absent."""
+    names = values.get(key)
     return list(map(str, names)) if isinstance(names, list | tuple) else []
 
 

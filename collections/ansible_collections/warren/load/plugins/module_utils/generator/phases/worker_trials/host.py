@@ -16,7 +16,6 @@ import shlex
 import shutil
 import signal
 import tempfile
-import time
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -113,9 +112,7 @@ class Worker:
             return
         os.killpg(os.getpgid(self._record.pid), signal.SIGKILL)
         self.kills += 1
-        deadline = time.monotonic() + KILL_TIMEOUT
-        while self._record.is_running and time.monotonic() < deadline:
-            time.sleep(supervision.POLL)
+        supervision.exits_within(self._record, KILL_TIMEOUT)
 
     def start(self) -> None:
         """Start the worker as it was. Raises SupervisionError."""
