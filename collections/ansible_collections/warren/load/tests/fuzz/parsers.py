@@ -385,7 +385,7 @@ def database() -> bytes:
 
 SERVED = recorded("pprof/*.pb.gz")
 WILD_PROFILES = damaged(*SERVED) | damaged(*map(gzip.decompress, SERVED)) | heaps()
-VIEWS = st.sampled_from(("top", "cum", "packages", "list", "peek", "stacks", "flame"))
+VIEWS = st.sampled_from((*profile_views.VIEWS, "flame"))
 BASES = st.sampled_from(("", "heap-before.pb.gz"))
 PARSERS = (
     Parser("limactl", damaged(*recorded("limactl/*/list-*running*.stdout")), read_limactl),

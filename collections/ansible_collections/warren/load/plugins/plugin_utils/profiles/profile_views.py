@@ -23,6 +23,7 @@ if t.TYPE_CHECKING:
     Row = dict[str, object]  # of the module's result
     Answer = tuple[list[Line], list[Row]]
 
+VIEWS = ("top", "cum", "packages", "list", "peek", "stacks")
 OF_A_FUNCTION = ("list", "peek")
 INTERVAL_COLUMN_WIDTH = 22  # width of the confidence interval column, in characters
 
