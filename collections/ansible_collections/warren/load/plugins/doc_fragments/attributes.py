@@ -25,12 +25,8 @@ attributes:
   action:
     description: Has an action plugin that does all of the work on the controller.
     support: full
-"""
-
-    PROGRESS = r"""
-attributes:
-  action:
-    description: Has an action plugin that shows progress.
+  check_mode:
+    description: In check mode it prints its output but writes no files.
     support: full
 """
 
