@@ -7,6 +7,8 @@ breaking_changes:
     The managers' firewall needs Linux 5.13. Upgrade an older host, or set ``warren_load_access_from=all`` if no stranger reaches it.
   - >-
     ``cluster-status.yml`` and ``diagnose.yml`` fail if a manager that the playbooks started on your host has no firewall. Repeat ``cluster-up.yml``.
+  - >-
+    Release 0.11.0 cannot read the new firewall. Upgrade all controllers of a cluster together.
 security_fixes:
   - A reload of the host's firewall, or an IPv6 server on port 8080, no longer opens a manager's API.
 bugfixes:

@@ -3,8 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What a short load test costs beside the release, over SSH with sudo and 50 ms of round trip.
 
-One host is the manager and the generator, and the others are real workers. The release starts the cluster, and the
-sides take turns on it. Needs root, Linux, sshd, containerd and WARREN_BINARY (v1.6.0).
+One host is the manager and the generator, and the others are real workers. The release starts each cluster, and is
+the first to use it: it cannot read the firewall once the checkout has rewritten that.
+
+Needs root, Linux, sshd, containerd and WARREN_BINARY (v1.6.0).
 """
 
 from __future__ import annotations
@@ -74,7 +76,7 @@ class Cluster:
         inventory = hosts.inventory / "hosts.json"
         groups = json.loads(inventory.read_bytes())
         inventory.write_text(json.dumps(groups | {"generators": {"hosts": {MANAGER: {}}}}))
-        self.play(tree, "cluster-up", {})
+        self.play(tree, "cluster-up", {"wipe": True})
 
     def play(self, tree: Path, name: str = "load-small", settings: dict[str, object] = LOAD) -> Cost:
         words = [f"-i{self._hosts.inventory}", f"playbooks/{name}.yml", f"-e{json.dumps(self._settings | settings)}"]
@@ -100,20 +102,21 @@ class Cluster:
 
 def measure(cluster: Cluster, trees: tuple[Path, Path]) -> list[Figures]:
     """Return the figures of each side."""
-    cluster.grow(FEW, trees[0])
-    first, later = ([cluster.play(tree) for tree in trees] for _run in range(2))
-    cluster.grow(MANY, trees[0])
-    cluster.play(trees[1])  # gives the new hosts a tree
-    many = [cluster.play(tree) for tree in trees]
+    release, checkout = trees
+    cluster.grow(FEW, release)
+    few = [[cluster.play(tree) for _run in range(2)] for tree in trees]
+    cluster.play(checkout, "cluster-down", {})
+    cluster.grow(MANY, release)
+    many = [cluster.play(tree) for tree in (release, checkout, checkout)][::2]  # one run gives the new hosts a tree
     return [
         {
-            FIRST_BYTES: first[side].kilobytes,
-            LATER_BYTES: later[side].kilobytes,
-            SESSIONS: later[side].sessions,
-            CPU.format(FEW): later[side].cpu,
-            CPU.format(MANY): many[side].cpu,
+            FIRST_BYTES: first.kilobytes,
+            LATER_BYTES: later.kilobytes,
+            SESSIONS: later.sessions,
+            CPU.format(FEW): later.cpu,
+            CPU.format(MANY): on_many.cpu,
         }
-        for side in range(2)
+        for (first, later), on_many in zip(few, many, strict=True)
     ]
 
 

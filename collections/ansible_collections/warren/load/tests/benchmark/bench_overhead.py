@@ -106,6 +106,9 @@ class Side:
         is_ours = self._tree.name == "checkout"
         # The release's scorecard is `invalid` on a busy machine, but has still run all its parts.
         scorecard = self.play("qualify", exit_codes=(0,) if is_ours else (0, 2), **self._in_sandbox)
+        verdict = json.loads((self._tree / "results/latest-qualify/summary.json").read_bytes())["verdict"]
+        if verdict not in ("pass", "invalid"):
+            sys.exit(f"qualify ended with {verdict} in the {self._tree.name}:\n{scorecard.output[-3000:]}")
         if is_ours and (warning := SLOW_CALL.search(scorecard.output)):
             sys.exit(f"The scorecard warns of a slow call: {warning[0]}")
         return {SCORECARD_TIME: scorecard.seconds, SCORECARD_CPU: scorecard.cpu}

@@ -176,7 +176,7 @@ class SshHosts(netns.Hosts):
             [ ! -s /run/host/bashrc ] || install -o {USER} /run/host/bashrc /home/{USER}/.bashrc
             install -d /run/sshd
             umask {login.umask}
-            {shlex.join(sshd)} 2>/run/host/log""",
+            {shlex.join(sshd)} -E /run/host/log""",
         )
         assert said == "", said
         address = self.there().hosts[name].address
