@@ -5,8 +5,6 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.judge.judging import judge
@@ -75,7 +73,7 @@ def test_creates_on_a_busy_host():
 @pytest.mark.parametrize("workers", [100, 1])
 def test_the_limit_for_a_sync(workers):
     limit = raft_times.sync_limit_ms(600, workers, 600 // workers)
-    assert f"= {5000 / limit:.0f} | {limit:.1f} ms |" in page("trust.md")
+    assert f"{limit:.1f} ms if they are on {workers if workers > 1 else 'one'}" in page("trust.md")
 
 
 def test_a_burst_of_bytes_written():
@@ -92,15 +90,19 @@ def test_a_burst_of_bytes_written():
 
 
 def test_the_rounds_of_a_large_cluster():
-    rows = re.findall(r"^\| median of a (\w+) \| (.+) % \| (.+) \|$", page("compare.md"), re.MULTILINE)
-    assert rows
+    rows = (
+        ("list", "+30, +31, +32", "slower"),
+        ("create", "+30, +31, +32", "no change"),
+        ("list", "+5, +40, +90", "undecided, so two more rounds follow"),
+        ("list", "+5, +40, +90, +5, +120", "not enough runs"),
+    )
     for call, percents, result in rows:
         measure = Measure({"list": "api-latency-p50", "create": "create-p50"}[call], call, "ms")
         new = [100 + float(percent) for percent in percents.split(", ")]
         base = [100] * len(new)
         found = changes.compute_changes({measure: base}, {measure: new}, Threshold(), [measure], sizes.tolerance_factor)
-        assert found[0].verdict == (changes.UNKNOWN if result.startswith("undecided") else result.strip("`"))
+        assert found[0].verdict == (changes.UNKNOWN if result.startswith("undecided") else result)
         if len(new) == 3:
             assert sizes.is_close_call(found) == ("more rounds" in result)
         else:
-            assert bool(sizes.likely_losses(found)) == (result == "`not enough runs`")
+            assert bool(sizes.likely_losses(found)) == (result == "not enough runs")

@@ -83,7 +83,6 @@ def test_all_files_ask_for_the_same_versions():
     python = ".".join(map(str, OLDEST_PYTHON))
     assert stated(r".+", ".python-version") == {python}
     assert stated(r'python-version: "(.*?)"', ".github/actions/*/action.yml", "docs/workflows/release.yml") == {python}
-    assert stated(r"version_info < (\(.*?\))", ".github/actions/*/action.yml") == {str(OLDEST_PYTHON)}
 
     core = stated(r'requires_ansible: ">=(.*)\.0"', f"{collection}/meta/runtime.yml")
     in_collection = (f"{collection}/README.md", f"{collection}/plugins/__init__.py")

@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils.api.known_defects import ABSENT, DEFECTS, NOT_TESTED, SEEN, START_PANIC, Defect, worst_first
+from ...module_utils.api.known_defects import ABSENT, DEFECTS, NOT_TESTED, SEEN, START_PANIC, Defect
 from ...module_utils.records.measurements.defects import DefectRow
 from ...module_utils.stats.shifts import fisher
 from ...module_utils.text.units import pluralize
@@ -97,7 +97,7 @@ def compare_defects(base: RunSet, new: RunSet, *, test_rare: bool = True) -> lis
     Only one call for each comparison may have ``test_rare``, or the chances of a false alarm would add up.
     """
     listed_as_fixed = {name for run in (*new.documents, *new.broken) for name in run["run"].get("fixed", [])}
-    tallies = {defect: (_tally(base, defect), _tally(new, defect)) for defect in worst_first(DEFECTS)}
+    tallies = {defect: (_tally(base, defect), _tally(new, defect)) for defect in DEFECTS.values()}
     rare = [defect for defect, sides in tallies.items() if defect.rare and all(side.trials for side in sides)]
     changes = []
     for defect, (before, after) in tallies.items():

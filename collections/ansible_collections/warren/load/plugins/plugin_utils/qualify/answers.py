@@ -43,8 +43,14 @@ class Answer:
 
 
 def answers(plan: Qualification, parts: Sequence[PartResult]) -> list[Answer]:
-    """Return an answer for each defect that was asked about, or that a part saw or ruled out, the worst first."""
-    return [answer for defect in worst_first(DEFECTS) if (answer := _answer(defect, plan, parts))]
+    """Return an answer for each defect that was asked about, and for each other one that a part saw or ruled out."""
+    return [answer for defect in DEFECTS.values() if (answer := _answer(defect, plan, parts))]
+
+
+def ranked(found: Sequence[Answer]) -> list[Answer]:
+    """Return the answers, those about the worst defects first."""
+    by_id = {answer.defect.id: answer for answer in found}
+    return [by_id[defect.id] for defect in worst_first(by_id)]
 
 
 def in_table(plan: Qualification, answer: Answer) -> bool:
@@ -62,7 +68,7 @@ def offers(plan: Qualification, found: Sequence[Answer]) -> Iterator[tuple[str, 
     def option(ids: Sequence[str]) -> str:
         return f"-e warren_load_fixed={','.join([*plan.fixed, *ids])}"
 
-    seen = [answer for answer in found if answer.state == SEEN and not answer.listed]
+    seen = [answer for answer in ranked(found) if answer.state == SEEN and not answer.listed]
     if others := [answer.defect.heading for answer in seen if not in_table(plan, answer)]:
         yield f"Also seen: {'; '.join(others)}.", ""
     asked = [answer.defect for answer in seen if answer.defect.id in plan.only]

@@ -17,7 +17,7 @@ from ..measure.faults.write_check import met_deletes
 from ..report.model import Problem
 from ..results.model import RunCommand, program_of
 from ..series.record import Series
-from .answers import Answer, answers
+from .answers import Answer, answers, ranked
 from .failures import failures
 from .machine_needs import named
 from .part_problems import by_cause, merged, of_part, with_one_command
@@ -130,7 +130,7 @@ def _reason(
         yield f"Not tested: {', '.join(untested)}."
     if ids := [answer.defect.id for answer in found if answer.is_untested and answer.defect.id not in plan.only]:
         yield f"Listed as fixed, but not tested: {', '.join(ids)}."
-    worst = [answer.defect.title for answer in found if answer.state == SEEN][:WORST_NAMED]
+    worst = [answer.defect.title for answer in ranked(found) if answer.state == SEEN][:WORST_NAMED]
     if worst and not plan.only_reproduces:
         yield f"Worst {'defects' if worst[1:] else 'defect'} seen: {'; '.join(worst)}."
 

@@ -80,7 +80,7 @@ GLOBAL_WORKERS, GLOBAL_DEADLINE = 40, 120
 QUORUM_MANAGERS = 3
 SET_UP_SECONDS = (15.0, 50.0)  # to start a cluster, write the reports and remove it
 START_SECONDS = (8.0, 25.0)  # of those, until the load begins
-MAX_AT_ONCE = 6  # parts side by side. Once their load has begun, they mostly wait for Warren's timers
+MAX_AT_ONCE = 7  # parts side by side. Once their load has begun, they mostly wait for Warren's timers
 # The parts that get the machine to themselves: the load is timed, an election is sensitive to a busy CPU, and the
 # writes before the restart use all of it.
 ALONE = (

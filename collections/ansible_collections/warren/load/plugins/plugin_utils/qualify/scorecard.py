@@ -32,7 +32,7 @@ from ..results.plain_data import encode
 from ..results.run_folders import write
 from ..series.record import Series
 from . import part_warnings
-from .answers import Answer, in_table, offers
+from .answers import Answer, in_table, offers, ranked
 from .machine_needs import named
 from .overall_verdict import judge, outcome_text
 from .part_problems import of_part, with_one_command
@@ -65,7 +65,7 @@ class Scorecard(Report):
 def report(series: Series, plan: Qualification) -> Scorecard:
     parts, rows, problems, verdict, green, found, reason = judge(series, plan)
     defects = [answer.defect.id for answer in found if answer.state == SEEN and not answer.listed]
-    answers, next_steps = [answer for answer in found if in_table(plan, answer)], list(offers(plan, found))
+    answers, next_steps = [answer for answer in ranked(found) if in_table(plan, answer)], list(offers(plan, found))
     headline = verdict.upper()
     if green and (count := sum(answer.state == SEEN for answer in answers)):
         headline += f", with {pluralize(count, 'known defect')}"

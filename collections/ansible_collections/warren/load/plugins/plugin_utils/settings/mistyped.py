@@ -51,7 +51,7 @@ def misspelt_short_names(typed: Iterable[str], *, fatal: bool) -> Iterator[Setti
             yield SettingsProblem(f"{variable} has no effect: it is for {all_of(playbooks)}.", fatal, (variable,))
         else:
             hint = name_hint(variable, SHORT_NAMES, prefix="")
-            yield SettingsProblem(f"There is no variable {variable}: {hint} {_IF_YOUR_OWN}", fatal)
+            yield SettingsProblem(f"There is no variable {variable}: {hint}\n{_IF_YOUR_OWN}", fatal)
 
 
 def missing_prefixes(
@@ -72,7 +72,7 @@ def missing_prefixes(
         is_meant = not closest(variable, SHORT_NAMES, 0.8) if variable in typed else bare_name == "binary"
         if is_meant and name in used_settings and str(extra_vars[variable]) != str(current_values[name]):
             fatal = name in critical and name not in map(setting_of, extra_vars)
-            yield SettingsProblem(f"{variable} is not a setting: {name_hint(bare_name)} {_IF_YOUR_OWN}", fatal)
+            yield SettingsProblem(f"{variable} is not a setting: {name_hint(bare_name)}\n{_IF_YOUR_OWN}", fatal)
 
 
 def misspelt_arguments(

@@ -107,7 +107,8 @@ def _sources_of_build(variables: Variables, templar: Templar) -> dict[str, _Sour
     if PREFIX + "binary" in variables or not (magic.get("hostvars") and magic.get("groups", {}).get("managers")):
         return {}
     raw, template = raw_host_vars(magic["hostvars"], magic["groups"]["managers"][0])
-    return {name: (name, raw, template) for name in (PREFIX + name for name in BUILD) if name in raw}
+    names = (PREFIX + name for name in BUILD if PREFIX + "binary" in raw)
+    return {name: (name, raw, template) for name in names if name in raw and name not in variables}
 
 
 def host_settings(

@@ -94,7 +94,8 @@ class Public:
     def record_invalid(self, name: str, value: object, remedy: str) -> None:
         """Record an error that quotes the setting's invalid value and says how to fix it."""
         short_name = self._short_names.get(PREFIX + name)
-        hint = f" If {short_name} is your own variable, {OWN_VARIABLE}" if short_name else ""
+        may_be_own = short_name and not as_text(value)[:1].isdigit()
+        hint = f" If {short_name} is your own variable, {OWN_VARIABLE}" if may_be_own else ""
         self.errors.append(f"{PREFIX}{name} is {truncated_text(value)!r}: {remedy}.{hint}")
 
 

@@ -734,7 +734,7 @@
   scorecard: {any: features}
   folded: true
   if_missed: "{value} of the things that v1.6.0 gets right did not work"
-  sentence: What works in the features of v1.6.0 still works.
+  sentence: The features that work in Warren's release still work.
   junit_name: The features that worked in Warren's release still work.
   source: "Warren's documentation"
   statistic: count

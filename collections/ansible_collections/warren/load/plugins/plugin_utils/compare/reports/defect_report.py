@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
+from ....module_utils.api.known_defects import worst_first
 from ....module_utils.text.units import all_of
 from ...display.blocks import Note
 from ...report.model import CaseState, JUnitCase
@@ -90,7 +91,8 @@ def remarks(changes: Sequence[DefectChange]) -> list[Note]:
         if change.verdict == UNDECIDED and change.new.seen and change not in seen_in_both
     ]
     if seen_in_both:
-        items.append(Note(f"Seen in both programs: {'; '.join(change.defect.heading for change in seen_in_both)}."))
+        defects = worst_first([change.defect.id for change in seen_in_both])
+        items.append(Note(f"Seen in both programs: {'; '.join(defect.heading for defect in defects)}."))
     listed_unchanged = [change for change in changes if change.listed and not change.differs]
     for title, group in (
         ("Listed as fixed, and not seen", [change for change in listed_unchanged if change.new.unseen]),

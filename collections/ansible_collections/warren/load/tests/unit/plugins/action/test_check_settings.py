@@ -550,3 +550,12 @@ def test_a_comparison_plans_with_its_base_whatever_build_a_file_names(load, shar
     found = _Check("ab", *load(*options, load_series="ab"))
     assert (found.problems(valid=True), found.unused_in_files) == ([], ["warren_load_binary"])
     assert found.public.get("binary") == sys.executable
+
+
+@pytest.mark.parametrize(
+    ("name", "hint"), [("service", "did you mean services?"), ("nowipe", "this command"), ("unconfirm", "this command")]
+)
+def test_a_typed_name_that_resembles_a_short_one_is_refused_with_a_way_out(check, name, hint):
+    (problem,) = check(f"{name}=2")
+    assert problem.startswith(f"refused: There is no variable {name}: {hint}")
+    assert "If it is your own variable, set it in the inventory instead." in problem

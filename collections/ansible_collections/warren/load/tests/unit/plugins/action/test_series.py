@@ -75,7 +75,8 @@ class Playbook:
 @pytest.fixture
 def playbook(tmp_path, monkeypatch):
     playbook = Playbook(tmp_path)
-    for module in (_series, cluster_lookup, public_variables):
+    monkeypatch.setattr(_series.command_line, "typed_names", lambda: set(playbook.typed))
+    for module in (cluster_lookup, public_variables):
         monkeypatch.setattr(module, "load_extra_vars", lambda _loader: playbook.typed)
     monkeypatch.setattr(machine_needs, "of_outage", lambda: None)
     monkeypatch.setattr(_series.ActionModule, "_call", playbook.call)
@@ -96,7 +97,7 @@ def playbook(tmp_path, monkeypatch):
 )
 def test_ab_refuses_a_single_binary_and_names_its_own_options(playbook, setting, instead):
     playbook.typed[setting] = "anything"
-    assert playbook.run("ab") == {"failed": True, "msg": f"{setting} has no effect here: give {instead} instead."}
+    assert playbook.run("ab") == {"failed": True, "msg": f"{setting} has no effect here: only {instead} count."}
 
 
 @pytest.mark.parametrize("kind", list(ARGUMENTS))

@@ -31,7 +31,7 @@ FILES = {
 @pytest.fixture
 def series(tmp_path, monkeypatch):
     """Starts repeat.yml with inventory variables. Returns the refusal, or "started" when it gets to a run."""
-    for module in (_series, cluster_lookup, public_variables):
+    for module in (cluster_lookup, public_variables):
         monkeypatch.setattr(module, "load_extra_vars", lambda _loader: {})
     monkeypatch.setattr(_series.ActionModule, "_refuse_if_in_use", lambda *_arguments: None)
     monkeypatch.setattr(_series.Supervisors, "start", Mock(side_effect=KeyboardInterrupt))

@@ -147,4 +147,4 @@ def test_the_list_keeps_runs_comparable_and_in_one_history(name):
     base["audit"] = new["audit"] = {}
     found = two_runs.compare(document_with(base), document_with(new))
     assert (found.differences, bool(found.remarks)) == ([], name == "records")
-    assert f"{name} seen absent" in text(two_runs.report(found))
+    assert f"({name}) seen absent" in text(two_runs.report(found))

@@ -401,7 +401,7 @@ def test_one_part_does_not_call_the_build_sound(green):
     green.plan = Qualification([Part("outage", "")], OBSTACLES, [], ("outage",))
     card = green.card()
     assert [case.state for case in card.suite.cases if case.name == "The build is sound"] == ["skipped"]
-    assert card.summary["known_defects"] == ["manager-outage", "orphans", "placement", "records"]
+    assert card.summary["known_defects"] == ["placement", "orphans", "records", "manager-outage"]
 
 
 def test_the_times_of_the_junit_cases_add_up_to_that_of_the_scorecard(green):

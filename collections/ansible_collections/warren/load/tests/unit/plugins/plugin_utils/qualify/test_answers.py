@@ -57,7 +57,7 @@ def junit_state(card):
 def test_seen_is_green_and_says_how_to_list_the_defect(alone):
     card = alone("seen", example="manager-1 exited").card()
     assert (card.green, card.headline, junit_state(card)) == (True, "✓ PASS, with 1 known defect", "skipped")
-    assert f"~ {DEFECT} seen: the evidence; for example, manager-1 exited Also seen: placement," in text(card)
+    assert f"manager ({DEFECT}) seen: the evidence; for example, manager-1 exited Also seen: Deleted" in text(card)
     assert f"make a relapse fail with: -e warren_load_fixed={DEFECT} " in text(card)
     assert card.sentence == f"The defect {DEFECT} was seen."
 
@@ -77,7 +77,7 @@ def test_seen_is_red_if_the_defect_is_listed(alone):
     card = stored.card()
     assert (stored.outcome(), junit_state(card)) == (("fail", []), "failure")
     assert card.sentence == f"Listed as fixed, but seen: {DEFECT}."
-    assert f"✗ {DEFECT} seen: the evidence" in text(card)
+    assert f"✗ One bad registration crashes the manager ({DEFECT}) seen: the evidence" in text(card)
 
 
 @pytest.mark.parametrize("listed", [False, True])
@@ -207,7 +207,8 @@ def test_every_format_names_each_defect_that_was_seen_and_offers_the_absent_ones
     assert green.row("others").state == "passed"
     for name in ("report.txt", "report.md", "report.html"):
         page = (folder / name).read_text(encoding="utf-8")
-        assert "150 of 150 containers on one of 2 nodes" in page, name
+        assert "All services land on one worker" in page, name
+        assert ("150 of 150 containers on one of 2 nodes" in page) == (name != "report.txt"), name
         assert "-e warren_load_fixed=heartbeats" in page.replace("\\", ""), name
     cases = {case.get("name").partition(":")[0]: case for case in ET.parse(folder / "junit.xml").iter("testcase")}
     assert "150 of 150 containers" in cases["placement"].find("skipped").get("message")

@@ -36,7 +36,7 @@ def test_the_scorecard_tells_each_defect_once_and_ends_with_the_worst(stored):
     text = render(scorecard.lines(card, "report.html", whole=True))
     assert len(text.splitlines()) <= 80
     assert {text.count(f"({name})") for name in card.summary["known_defects"]} == {1}
-    assert card.summary["known_defects"] == [name for name in TITLES if name in card.summary["known_defects"]]
+    assert [answer.defect.id for answer in card.answers] == [name for name in TITLES if f"({name})" in text]
     assert card.sentence.endswith(f"Worst defects seen: {'; '.join(list(TITLES.values())[:3])}.")
     assert [row.state for row in card.rows if row.check.id in features.FEATURES] == ["known defect"] * 12
 

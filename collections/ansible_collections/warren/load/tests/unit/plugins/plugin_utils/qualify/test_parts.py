@@ -26,7 +26,9 @@ def _no_reproducers(tmp_path, monkeypatch):
 
 def test_only_two_ids_add_parts_that_are_no_reproducers(plan):
     assert names(plan(fixed="placement,records,failover,manager-outage")) == ALWAYS
-    assert names(plan(fixed="manager-join,manager-restart")) == [name for name in parts.NAMES if name != parts.HYBRID]
+    assert names(plan(fixed="manager-join,manager-restart")) == [
+        name for name in parts.NAMES if name not in parts.ON_HYBRID_NODE
+    ]
 
 
 def test_the_outage_and_the_power_cut_always_have_one_manager(plan):
@@ -173,7 +175,7 @@ def test_only_the_part_worker_has_a_real_worker_and_it_runs_our_image(plan):
 def test_a_machine_without_runc_is_refused_with_the_command_for_the_rest(plan, monkeypatch):
     monkeypatch.setattr(sandbox_network, "machine_obstacle", lambda: NO_RUNC)
     text, command = refusal(plan, "hybrid").split(":\n")
-    assert text.startswith("The parts worker and hybrid need runc: run apt-get install runc.")
+    assert text.startswith("The parts worker, hybrid and features need runc: run apt-get install runc.")
     rest = parts.parse_names(command.rpartition(" -e part=")[2])
     assert names(plan("hybrid", only=rest)) == ["load", "services", "worker-loss", "outage", "power-cut"]
     assert refusal(plan, only=("worker",)) == "The part worker needs runc: run apt-get install runc."

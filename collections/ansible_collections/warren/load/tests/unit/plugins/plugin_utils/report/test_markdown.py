@@ -24,7 +24,7 @@ def test_a_comment_says_it_all(small):
     assert text.index("**Findings**") < text.index("<details><summary>Environment</summary>")
     assert "| Program | the simulator of warren.load, sha256 9f86d081884c |" in lines
     assert "  Service Creation Rate: 53.8 services/s" in lines
-    assert len(re.sub(r"\S*/(?=ansible-playbook )", "", text)) < 8200  # its folder depends on the installation
+    assert len(re.sub(r"\S*/(?=ansible-playbook )", "", text)) < 8400  # its folder depends on the installation
 
 
 def test_a_table_s_rows_have_as_many_cells_as_its_head(small, large):

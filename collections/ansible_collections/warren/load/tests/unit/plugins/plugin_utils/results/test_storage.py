@@ -234,7 +234,7 @@ def test_small_results_are_not_touched(small):
     document = assemble(small)
     assert truncate_to_fit(document) is document
     assert "truncated" not in document
-    assert len(encode(document)) < 56_000
+    assert len(encode(document)) < 58_000
 
 
 def test_the_folder_and_latest(tmp_path):

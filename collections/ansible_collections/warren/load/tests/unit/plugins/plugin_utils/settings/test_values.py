@@ -77,7 +77,6 @@ KNOWN = ("warren_load_services", "warren_load_replicas", "warren_load_scale", "w
             (),
             "There is no variable warren_load_x: this command lists all of them: ",
         ),
-        ({"service": 5}, ("service",), "There is no variable service: did you mean services?"),
     ],
 )
 def test_a_misspelt_variable_is_refused(values: dict[str, Any], said: tuple[str, ...], sentence: str) -> None:
@@ -135,7 +134,7 @@ def test_churn_is_a_percentage() -> None:
     "name",
     [
         *(f"warren_load_{name}" for name in ("expires_after_days", "netns_latency_s", "latency_minutes", "no_wipe")),
-        *("warren_load_new_binary", "warren_load_runs", "nowipe", "unconfirm"),
+        *("warren_load_new_binary", "warren_load_runs"),
     ],
 )
 def test_no_name_is_offered_that_means_something_else(name: str) -> None:

@@ -63,7 +63,7 @@ def test_ports_are_reserved_until_their_playbook_ends() -> None:
 
 @pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")
-@pytest.mark.parametrize(("one", "other"), [(REAL_WORKERS, REAL_WORKERS), (REAL_WORKERS, HOSTS), (MANAGERS, MANAGERS)])
-def test_two_playbooks_get_different_ranges(one: str, other: str) -> None:
-    with playbook(one) as first, playbook(other) as second:
+@pytest.mark.parametrize(("early", "late"), [(REAL_WORKERS, REAL_WORKERS), (REAL_WORKERS, HOSTS), (MANAGERS, MANAGERS)])
+def test_two_playbooks_get_different_ranges(early: str, late: str) -> None:
+    with playbook(early) as first, playbook(late) as second:
         assert first != second
