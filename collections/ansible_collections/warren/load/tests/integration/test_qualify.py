@@ -66,7 +66,7 @@ def test_a_reproducer_on_the_simulator(place, settings, state, code):
     assert play.wait() == code, play.output
     place.wait_until_gone()
     assert answers(place)["records"] == state
-    assert f"records  {state}: " in play.output
+    assert ("(records)\n    seen: " if state == "seen" else f"records  {state}: ") in play.output
     assert "WARNING" not in play.output
 
 

@@ -86,16 +86,17 @@ def test_wrong_settings(sandbox: Sandbox) -> None:
         "warren_load_fault": "explode",
     }
     told = refused(sandbox, "leader-loss", **wrong)
-    fault = told.pop(6)
+    fault = told.pop(5)
     assert told == [
         "There is no variable warren_load_servcies: did you mean warren_load_services?",
-        "There is no variable service: did you mean services?",
         "warren_load_scale is 'huge': choose one of small, medium, large, massive, custom.",
         "warren_load_tls is 'yes please': choose one of auto, plaintext, tls.",
         "warren_load_services is 'x': it must be a whole number, 1 to 100000.",
         "warren_load_replicas is '0': it must be a whole number, 1 to 10000.",
         "warren_load_services_file /nowhere.yml is not a file on the controller: give a file with a list of services, "
         "such as - {image: docker.io/library/nginx:alpine, replicas: 3}.",
+        "There is no variable service: did you mean services?",
+        "If it is your own variable, set it in the inventory instead.",
     ]
     assert fault.startswith("warren_load_fault is 'explode': choose one of kill, restart, power_loss, pause, ")
 

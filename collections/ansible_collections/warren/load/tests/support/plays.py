@@ -74,7 +74,9 @@ SLOWLY: dict[str, dict[str, t.Any]] = {
 
 
 def for_playbook(playbook: str, variables: Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """The variables, less those that shorten a latency test that the playbook does not have, and would refuse."""
+    """The variables, less those that size a load or a latency test that the playbook lacks, and would refuse."""
+    if "load" not in str(variables.get("part", "load")).split(","):
+        return {name: value for name, value in variables.items() if name not in ("scale", "services", "replicas")}
     # Benchmarks import this file beside an earlier release, which lacks these modules.
     from ansible_collections.warren.load.plugins.plugin_utils.plan import scenario_files, selection
 

@@ -10,7 +10,7 @@ import difflib
 import typing as t
 
 from ...module_utils.text.spelling import correction
-from ..ansible_glue import shell
+from ..ansible_glue import command_line, shell
 from .declarations import ARGUMENTS, PREFIX, SETTINGS, SHORT_NAMES, as_text, setting_of
 from .declared import BoolName, FloatName, IntName, ListName, OptionalFloatName, OptionalIntName, TextName
 
@@ -94,7 +94,7 @@ class Public:
     def record_invalid(self, name: str, value: object, remedy: str) -> None:
         """Record an error that quotes the setting's invalid value and says how to fix it."""
         short_name = self._short_names.get(PREFIX + name)
-        may_be_own = short_name and not as_text(value)[:1].isdigit()
+        may_be_own = short_name and short_name not in command_line.typed_names()
         hint = f" If {short_name} is your own variable, {OWN_VARIABLE}" if may_be_own else ""
         self.errors.append(f"{PREFIX}{name} is {truncated_text(value)!r}: {remedy}.{hint}")
 

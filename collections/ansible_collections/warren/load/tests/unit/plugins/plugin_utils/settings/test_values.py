@@ -124,7 +124,7 @@ def test_a_time_that_is_none(given_: str) -> None:
 
 
 def test_churn_is_a_percentage() -> None:
-    assert facts({"churn": 101})["errors"] == ["warren_load_churn is '101': it must be a number, 0 to 100."]
+    assert facts({"warren_load_churn": 101})["errors"] == ["warren_load_churn is '101': it must be a number, 0 to 100."]
     found = facts({"churn": 10, "hold": "15m"})
     assert (found["churn"], found["replaced"]) == (10, 70)
     assert facts({"hold": "15m"})["replaced"] == 0
