@@ -131,7 +131,8 @@ def defect_of(path: str) -> str:
 
 def has_hybrid_node(path: str) -> bool:
     """Return whether the sandbox of the scenario at ``path`` is one hybrid node."""
-    return Path(path) in (PARTS / "hybrid.yml", PARTS / "features.yml") or defect_of(path) in features.OF_DEFECT
+    is_part = Path(path).parent == PARTS and Path(path).stem in ("hybrid", "features")
+    return is_part or defect_of(path) in features.OF_DEFECT
 
 
 def load(path: str, read_text: Callable[[str], str]) -> Scenario:

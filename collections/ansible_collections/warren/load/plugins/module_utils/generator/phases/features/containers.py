@@ -200,7 +200,7 @@ async def restart_policies(bench: Bench, cases: Cases) -> None:
         else:
             failure = "" if is_right else f"Warren restarted {policy.case}"
             cases.known(f"Warren does not restart {policy.case}", failure)
-    failure = "Warren never restarted a container with `max_attempts: 1`"
+    failure = "Warren did not restart a container with `max_attempts: 1`"
     if limited.id in restarted:
         for service in (control, limited):
             await bench.started(service)
