@@ -221,9 +221,9 @@ def test_red_small_rounds_are_followed_by_large_ones_whose_gains_are_shown(compa
 
 
 def test_a_size_shows_its_gain_beside_its_loss(compare):
-    report = finish(compare(services=[both(slower(0.5), slower_deletes(2))]))
+    report = finish(compare(services=[both(slower(0.5), slower_deletes(3))]))
     assert report.verdict == "slower"
-    assert "✗ With 1000 services, Delete p50 is 2.0 times as high" in printed(report)
+    assert "✗ With 1000 services, Delete p50 is 3.0 times as high" in printed(report)
     assert "✓ With 1000 services, API latency p50 fell by 50 %" in printed(report)
 
 
