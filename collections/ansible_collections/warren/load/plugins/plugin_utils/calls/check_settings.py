@@ -9,7 +9,7 @@ import contextlib
 import os
 import re
 import sys
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path
 
 from ansible import context
@@ -103,7 +103,7 @@ class _Check:
         self.clean_up = CleanUp.of(variables, templar.template)
         self.public = public_variables(templar, loader, {**variables, "settings_playbook": ""})  # every setting
         self.extra_vars = {name: _readable(value) for name, value in extra_variables(loader, variables).items()}
-        self.typed = {name: self.extra_vars[name] for name in typed_names() if name in self.extra_vars}
+        self.typed = typed_names() & self.extra_vars.keys()
         self.unused_in_files: list[str] = []
         # A playbook with a verdict refuses to ignore these settings. A series has checked them for all its runs.
         self.is_in_series = FROM_PARENT in self.extra_vars
@@ -184,7 +184,7 @@ class _Check:
         referenced = {word for template in templates for word in re.findall(r"\w+", template)}
         names = {name for scope in scopes for name in scope if name not in referenced}
         extra_vars = {name: value for name, value in self.extra_vars.items() if name in names}
-        typed = self.typed.keys() & extra_vars.keys()
+        typed = self.typed & extra_vars.keys()
         given_values = {name: self.public.given(name) for name in SETTINGS}
         critical = {"binary", "endpoint"} if self.playbook == "cluster-up" else self.critical
         yield from mistyped.dropped_words(context.CLIARGS.get("extra_vars") or ())
@@ -323,8 +323,8 @@ class _Check:
         if self.variables.get(HOSTS_CREATED) and self.playbook != "hosts-up":
             given = {name: variable for name, variable in given.items() if name not in HOST_CREATION}
         reasons = [*unused.unused_by_playbook(self.playbook, self.public.get("provider"))]
-        typed = {name: variable for name, variable in given.items() if name in map(setting_of, self.typed)}
-        needed = {name for name in typed.keys() & self.critical if unused.asks_for_test(name, self.public)}
+        typed = given.keys() & map(setting_of, self.typed)
+        needed = {name for name in typed & self.critical if unused.asks_for_test(name, self.public)}
         if self.has_cluster:
             settings = self.hosts[self.reader].items()
             changes = {} if self.clean_up else {name: value for name, value in settings if name not in given}
@@ -340,14 +340,15 @@ class _Check:
             needless = tuple(refused.values())
             yield from (SettingsProblem(text, True, needless) for text in unused.warnings(refused, reasons))
             yield from map(
-                SettingsProblem, unused.warnings({name: given[name] for name in typed.keys() - refused}, reasons)
+                SettingsProblem, unused.warnings({name: given[name] for name in typed.difference(refused)}, reasons)
             )
-        shared = given.keys() - typed.keys()
+        shared = given.keys() - typed
         used = shared - {name for names, _why in reasons for name in names} - set(self._unused_by_steps(shared))
+        overridden = set(mistyped.overridden_short_names(self.extra_vars))
         self.unused_in_files = sorted(
             variable
-            for variable in filter(setting_of, self.extra_vars.keys() - self.typed.keys())
-            if setting_of(variable) not in used or variable in mistyped.overridden_short_names(self.extra_vars)
+            for variable in filter(setting_of, self.extra_vars.keys() - self.typed)
+            if setting_of(variable) not in used or variable in overridden
         )
         for name, value in self.hosts["localhost"].items():
             if name in SETTINGS and name not in given and value != self.public.given(name):
@@ -376,10 +377,12 @@ class _Check:
             names = [name for name in SETTINGS if any(selection.unused_setting_warnings(scenario, [name]))]
             yield names, f"scenario {scenario.name} does not use it."
 
-    def _unused_by_steps(self, names: Iterable[str]) -> Iterator[str]:
+    def _unused_by_steps(self, names: Collection[str]) -> Iterator[str]:
         """Yield the settings that no step of a load test uses. Its stage `check` refuses the typed ones."""
-        for name in names if self.playbook == "run" else ():
-            scenario, from_file = cluster_lookup.scenario(*self.context), not self.variables.get("load_scenario", True)
+        if self.playbook != "run" or not names:
+            return
+        scenario, from_file = cluster_lookup.scenario(*self.context), not self.variables.get("load_scenario", True)
+        for name in names:
             if any(selection.unused_setting_warnings(scenario, [name], from_file=from_file)):
                 yield name
 
