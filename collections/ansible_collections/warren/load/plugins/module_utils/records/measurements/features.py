@@ -38,7 +38,6 @@ class FeaturesResult(Record):
 
     cases: Sequence[FeatureCase] = ABSENT
     broken: t.Annotated[Figure, Doc("The required cases that failed.")] = ABSENT
-    container_ids: Sequence[str] = ABSENT
     started: Moment = ABSENT
     duration: Seconds = ABSENT
 

@@ -63,7 +63,6 @@ class Bench:
         self.processes: dict[str, int] = {}
         self.servers: dict[str, Server] = {}
         self.starts: dict[str, set[int]] = defaultdict(set)
-        self.container_ids: set[str] = set()
         self.longest_gap = 0.0  # between two polls
         self._ports: dict[str, int] = {}
         self._names: list[str] = []
@@ -88,7 +87,6 @@ class Bench:
 
     async def _poll(self) -> None:
         self.records = {record.id: record for record in (await self.call("ListContainers")).containers}
-        self.container_ids.update(self.records)
         self.processes = {key: pid for key, pid in host.main_processes().items() if key in self.records}
         # A socket keeps its namespace alive, and would answer for a container that has ended.
         for key in [key for key, server in self.servers.items() if self.processes.get(key) != server.pid]:

@@ -82,7 +82,6 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Feature
     return FeaturesResult(
         cases=rows,
         broken=Figure(value=sum(row.is_regression for row in rows), n=len(rows), complete=is_complete),
-        container_ids=sorted(bench.container_ids),
         started=started,
         duration=time.monotonic() - began,
     )
