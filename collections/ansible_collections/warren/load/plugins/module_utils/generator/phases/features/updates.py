@@ -60,7 +60,8 @@ async def blue_green(main: Bench, cases: Cases) -> None:
         await bench.within(TIME_TO_ACT, lambda: runs(green) or not runs(blue) or node.has_ended)
         failure = f"a blue-green update started {len(bench.running(image=green))} of {service.replicas} new replicas"
         failure += f", and kept {len(bench.running(image=blue))} old ones"
-        if not (node.has_ended or cases.require("The new version starts first", "" if runs(green) else failure)):
+        failure = "" if runs(green) and runs(blue) else failure
+        if not (node.has_ended or cases.require("The new version starts first", failure)):
             return
         await bench.within(max(switch_at - time.monotonic(), 2 * SCHEDULER_TICK), lambda: node.has_ended)
         failure = "the manager exited during a blue-green update" if node.has_ended else ""

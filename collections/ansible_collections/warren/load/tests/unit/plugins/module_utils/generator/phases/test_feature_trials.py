@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import itertools
 import signal
 import subprocess
@@ -24,6 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.generator.phases.featu
     bench,
     command_line,
     containers,
+    own_node,
     records,
     trials,
 )
@@ -66,8 +68,12 @@ class Warren:
         reply = message(f"{method}Response")
         if method == "ListContainers":
             return reply(containers=self.containers.values())
-        if method == "UpdateServiceImage":
+        if method == "UpdateServiceImage" and request.strategy == "blue-green":
+            self._switch(self.stored[records.SERVICE][request.id], request.image, "swaps at once" in self.flaws)
+        elif method == "UpdateServiceImage":
             self._update(self.stored[records.SERVICE][request.id])
+        elif method == "RollbackService" and "ignores RollbackService" not in self.flaws:
+            self._switch(self.stored[records.SERVICE][request.id], IMAGE, stops_others=True)
         kind = next((kind for kind in KINDS if method in (kind.get, kind.list) or method[6:] == kind.message), None)
         if kind is None:
             return reply(**({"certificate": b"cert", "private_key": b"key"} if "Certificate" in method else {}))
@@ -109,14 +115,17 @@ class Warren:
             if "churns" in self.flaws and active and self.ticks % 3 == 0:
                 active.pop().desired_state = "shutdown"
             for _replica in range(service.replicas - len(active) if self._may_start(service) else 0):
-                key = f"c{next(self.numbers)}"
-                self.containers[key] = message("Container")(
-                    id=key, service_id=service.id, image=service.image, desired_state="running", actual_state="pending"
-                )
-                if service.image == MISSING:
-                    self.exits[key] = "failed"
-                elif "starts nothing" not in self.flaws:
-                    self.pids[key] = next(self.numbers)
+                self._start(service, service.image)
+
+    def _start(self, service, image):
+        key = f"c{next(self.numbers)}"
+        self.containers[key] = message("Container")(
+            id=key, service_id=service.id, image=image, desired_state="running", actual_state="pending"
+        )
+        if image == MISSING:
+            self.exits[key] = "failed"
+        elif "starts nothing" not in self.flaws:
+            self.pids[key] = next(self.numbers)
 
     def _may_start(self, service):
         policy, exits = service.restart_policy, [self.exits[c.id] for c in self._own(service) if c.id in self.exits]
@@ -134,6 +143,13 @@ class Warren:
             record.desired_state = "shutdown"
         if taken_down and "rolls back" not in self.flaws:
             service.image = MISSING
+
+    def _switch(self, service, image, stops_others):
+        others = self._own(service)
+        for _replica in range(service.replicas):
+            self._start(service, image)
+        for record in others if stops_others else ():
+            record.desired_state = "shutdown"
 
     def _is_sick(self, key):
         server = self.servers.get(key)
@@ -206,6 +222,11 @@ def tried(monkeypatch, tmp_path):
         async def at_once(function, *arguments, **options):
             return function(*arguments, **options)
 
+        def same_node(main, _name):
+            node = types.SimpleNamespace(bench=lambda: contextlib.nullcontext(main), has_ended=False, last_words=list)
+            return contextlib.nullcontext(node)
+
+        monkeypatch.setattr(own_node, "started", same_node)
         monkeypatch.setattr(host, "require_sandbox", lambda: None)
         monkeypatch.setattr(host, "main_processes", lambda: warren.pids)
         monkeypatch.setattr(host, "send", warren.send)
@@ -243,6 +264,7 @@ def test_each_feature_has_a_trial():
     ("feature", "flaws"),
     [
         *((feature, ()) for feature in SIMULATED),
+        (features.BLUE_GREEN, ()),
         (features.FAILED_UPDATE, ("refuses UpdateServiceImage",)),
         (features.FAILED_UPDATE, ("updates take down 1", "rolls back")),
         (features.COMMAND_LINE, ("drops service.stop_timeout", "drops volume.driver_opts")),
@@ -265,6 +287,7 @@ def test_a_feature_that_works_rules_its_defect_out(tried, feature, flaws):
         (features.RESTARTS, "ignores max_attempts", "with `max_attempts: 1` twice"),
         (features.FAILED_UPDATE, "updates take down 3", "left 0 of 3 replicas running"),
         (features.FAILED_UPDATE, "updates take down 1", "left 2 of 3 replicas running"),
+        (features.BLUE_GREEN, "ignores RollbackService", "old and 2 new replicas running"),
         (features.RECORDS, "drops volume.labels", "CreateVolume has labels.team unset instead of 'trial'"),
         (features.RECORDS, "drops service.stop_timeout", "GetService has stop_timeout unset instead of 7"),
         (features.COMMAND_LINE, "deletes a secret by name", "`warren secret delete` succeeded, but the secret stayed"),
@@ -281,6 +304,7 @@ def test_all_or_half_of_a_defect_is_seen_and_breaks_nothing_else(tried, feature,
     [
         (features.HEALTH, "sends TCP checks elsewhere", "a healthy container with a TCP check was replaced"),
         (features.RESTARTS, "never restarts with a policy", "did not restart a replicated container"),
+        (features.BLUE_GREEN, "swaps at once", "a blue-green update started 2 of 2 new replicas, and kept"),
         (features.RECORDS, "refuses CreateIngress", "a valid call failed with CreateIngress: it cannot"),
         (features.RECORDS, "ignores CreateVolume", "CreateVolume succeeded, but ListVolumes lacks the volume"),
         (features.RECORDS, "ignores DeleteSecret", "DeleteSecret succeeded, but ListSecrets still has the secret"),
