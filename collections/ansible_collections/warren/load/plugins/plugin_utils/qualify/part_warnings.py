@@ -67,7 +67,7 @@ def of_parts(parts: Sequence[PartResult], problems: Sequence[Problem]) -> Iterat
 def _is_provoked(part: PartResult, warning: Finding) -> bool:
     """Return whether a warning is due to the unusual load of a trial or a reproducer, or to the defect that it saw."""
     if "features" in part.measurements:
-        return True
+        return warning.id in ("start-reason", "log-error")  # its trials ask for a missing image and a missing service
     answer = part.measurements.defects.get(part.name)
     return answer is not None and (answer.state == known.SEEN or warning.id != "log-error")
 

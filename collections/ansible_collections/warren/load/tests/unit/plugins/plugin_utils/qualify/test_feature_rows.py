@@ -67,6 +67,15 @@ def test_a_crash_of_the_node_is_no_features_fault(stored):
     assert stored.outcome() == ("fail", ["others"])
 
 
+def test_only_the_warnings_that_the_trials_provoke_are_hidden(stored):
+    stored.choose("features")
+    warning = {"severity": "warning", "sentence": "It happened.", "because": ""}
+    stored.runs["features"]["findings"] = [
+        warning | {"id": name} for name in ("start-reason", "log-error", "waste-log")
+    ]
+    assert [found.id for found in stored.card().warnings] == ["waste-log"]
+
+
 def test_one_row_stands_for_all_features_if_none_was_tried(tmp_path):
     rows = {row.check.id: row.state for row in Stored("defaults", tmp_path).card().rows}
     assert (rows["features"], rows.keys() & features.FEATURES.keys()) == ("not tested", set())
