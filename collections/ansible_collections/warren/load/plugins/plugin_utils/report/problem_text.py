@@ -152,7 +152,7 @@ def _skipped_steps(group: CauseGroup, document: Results) -> Iterator[str]:
         yield f"Skipped, because they need those containers: {', '.join(names)}."
     missed = {row["id"] for row in group.rows}
     if names := [phase["name"] for phase in skipped if phase.get("spoiled_by") in missed]:
-        yield f"Skipped, because this would have spoiled them: {', '.join(names)}."
+        yield f"Steps skipped after this failure: {', '.join(names)}."
 
 
 def _describe_relapse(group: CauseGroup, document: Results) -> Problem:

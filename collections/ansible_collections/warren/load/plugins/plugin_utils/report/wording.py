@@ -28,8 +28,8 @@ MARK_SENTENCES = {
 }
 CONTAINERDS = {
     EMBEDDED: "embedded in Warren",
-    EXTERNAL: "the host's",
-    MIXED: "embedded on some nodes, and the host's on others",
+    EXTERNAL: "installed on the host",
+    MIXED: "embedded on some nodes, and installed on the others",
     NO_CONTAINERD: "none, as no node has started its embedded one",
 }
 REAL_WORKERS = "-e warren_load_worker_kind=real"
@@ -215,7 +215,7 @@ def verdict_parts(document: Results) -> tuple[str, str]:
     verdict = document["judgement"]["verdict"]
     headline = f"{SIGNS.get(verdict, '–')} {verdict.upper()}{reservation(verdict, document['audit'])}"
     if shortfall := manager_shortfall(document["environment"]):
-        headline += f", with {shortfall}"
+        headline += f" (tested with {shortfall})"
     return headline, document["judgement"]["reason"]
 
 

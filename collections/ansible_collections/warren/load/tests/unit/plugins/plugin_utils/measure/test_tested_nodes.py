@@ -67,7 +67,7 @@ def test_every_report_says_what_ran(results, tmp_path):
     for text in (summary, *files, junit.report_output(results, "")):
         assert "embedded in Warren" in text
         assert "1 of 3 managers" in text
-    assert report.headline.endswith(", with 1 of 3 managers")
+    assert report.headline.endswith(" (tested with 1 of 3 managers)")
     assert all("Using 1 manager instead of 3" in text for text in (*files, junit.report_output(results, "")))
     assert "Using 1 manager" not in summary
     assert results["environment"]["hybrid_nodes"] == 1

@@ -112,7 +112,7 @@ def test_the_skipped_steps_belong_to_the_problem_that_spoiled_them(play):
     results = play({"lost": 2}, checked={"creates_lost": 2, "deletes_lost": 0}).host.results
     (problem,) = run_problems(results)
     assert (results["judgement"]["verdict"], problem.objectives) == ("fail", ["writes-applied"])
-    assert "Skipped, because this would have spoiled them: scale, latency." in problem.effects
+    assert "Steps skipped after this failure: scale, latency." in problem.effects
 
 
 def test_a_run_with_skipped_steps_is_not_green_if_the_miss_is_not_confirmed(play):
