@@ -1,7 +1,7 @@
 ---
 namespace: warren
 name: load
-version: 0.11.0
+version: 0.12.0
 readme: README.md
 authors:
   - warren.load contributors
