@@ -22,5 +22,5 @@
 
     - name: Check that no sampler is left
       ansible.builtin.assert:
-        that: lookup('processes', warren_load_state_dir ~ '/sandbox/runs/sampler/sampler.pyz', wantlist=true) | length == 0
+        that: lookup('processes', warren_load_state_dir ~ '/sandbox/runs/sampler/settings.json', wantlist=true) | length == 0
         quiet: true

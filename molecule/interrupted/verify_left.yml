@@ -29,5 +29,5 @@
 
     - name: Check that the sampler still runs
       ansible.builtin.assert:
-        that: lookup('processes', warren_load_state_dir ~ '/sandbox/runs/sampler/sampler.pyz', wantlist=true) | length == 1
+        that: lookup('processes', warren_load_state_dir ~ '/sandbox/runs/sampler/settings.json', wantlist=true) | length == 1
         quiet: true

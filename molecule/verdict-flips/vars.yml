@@ -32,12 +32,8 @@ verdict_flips:
       - reads-during-delete-p99
   # A deleted canary is read back, and is still there.
   - {defect: lost-delete=1, port: 21800, missed: [no-leftover, writes-applied, wrong-replies], cause: deletes without effect}
-  # Warren's workers know one manager, the one that died. Without them, no probe service is placed.
-  - defect: crash=15
-    port: 21800
-    missed: [containers-running, containers-stable, process-stability, scheduler-latency]
-    cause: crashed during the run
-    with: {warren_load_managers: 3, warren_load_await_deadline: 15}
+  # The crash ends the run, so the later steps miss nothing.
+  - {defect: crash=15, port: 21800, missed: [process-stability], cause: crashed during the run, with: {warren_load_managers: 3}}
   # Every 5 s: with the fast clock it would stand still for ever.
   - defect: freeze=1500
     port: 21800
