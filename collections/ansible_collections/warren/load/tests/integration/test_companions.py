@@ -15,7 +15,7 @@ PLAY = """
 - hosts: manager-1
   gather_facts: false
   tasks:
-    - warren.load._login:
+    - warren.load._call: {call: _login}
       register: cluster_login
     - ansible.builtin.import_role: {name: warren.load.load, tasks_from: add_hosts}
       vars: {load_scenario: leader-loss, warren_load_fault_anyway: true}

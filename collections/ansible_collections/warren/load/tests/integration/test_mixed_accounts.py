@@ -74,7 +74,11 @@ def test_each_account_is_sent_to_the_others_sandbox(pat):
     pat.types(f"{PLAY} playbooks/cluster-up.yml")
     status = pat.is_offered(f"sudo -E {PLAY} playbooks/cluster-status.yml", "runs as pat, so leave out sudo")
     assert "manager-1" in pat.types(status)
-    pat.types(pat.is_offered(f"sudo {PLAY} playbooks/load-small.yml", "runs as pat, so stop it first"))
+    pat.types(
+        pat.is_offered(
+            f"sudo {PLAY} playbooks/load-small.yml", "runs as pat, so stop it first, which loses its services"
+        )
+    )
     pat.types(nodes, 1)
 
     pat.types(f"sudo -E {PLAY} playbooks/cluster-up.yml")

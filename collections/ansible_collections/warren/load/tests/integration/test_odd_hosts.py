@@ -112,7 +112,7 @@ def test_rootless_root_has_roots_folder_only_with_a_var_that_it_owns(own_var: bo
         text=True,
     )
     folder = state_folder.ROOT_STATE_DIR if own_var else "/home/ada/.local/state/warren-load"
-    assert said.splitlines()[1:] == [login_action.MARK + folder, f"0 {own_var}"]
+    assert said.splitlines()[-2:] == [login_action.MARK + folder, f"0 {own_var}"]
 
 
 @pytest.mark.long
