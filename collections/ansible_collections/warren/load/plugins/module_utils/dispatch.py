@@ -18,6 +18,7 @@ class Dispatcher(AnsibleModule):
     def __init__(self) -> None:
         spec = {"call": {"type": "str", "required": True}, "arguments": {"type": "dict", "required": True}}
         super().__init__(argument_spec=spec, supports_check_mode=True)
+        self.call: str = self.params["call"]
 
     def log(self, msg: str, log_args: object = None) -> None:
         """Keep the arguments out of the system's log, because their secrets are not yet known."""

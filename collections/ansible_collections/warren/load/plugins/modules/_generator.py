@@ -89,7 +89,7 @@ CALLS: dict[str, Callable[..., None]] = {
 
 def main() -> None:
     module = Dispatcher()
-    CALLS[module.params["call"]](dispatcher=module)
+    CALLS[module.call](dispatcher=module)
 
 
 if __name__ == "__main__":

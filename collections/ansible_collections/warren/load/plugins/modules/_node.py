@@ -59,7 +59,7 @@ def _run(module: Dispatcher, name: str, arguments: object, check_mode: bool) -> 
 
 def main() -> None:
     module = Dispatcher()
-    name, arguments = module.params["call"], module.params["arguments"]
+    name, arguments = module.call, module.params["arguments"]
     if name == "_monitor":
         replies = [
             _run(module, call["module"], call["arguments"], module.check_mode or call["check_mode"])

@@ -12,6 +12,7 @@ import contextlib
 import json
 import os
 import signal
+import subprocess
 import sys
 import tempfile
 import typing as t
@@ -20,8 +21,16 @@ from pathlib import Path
 from ...files import replacing
 from ...node.state import state_folder
 
+if t.TYPE_CHECKING:
+    from importlib.machinery import ModuleSpec
+
 JOBS = "~/.ansible_async"  # results go here if they can, so that a full state folder cannot lose them
 CRASHED, TIMED_OUT = "_crashed", "_timed_out"
+_RUN_MODULE = """import sys
+name, sys.path[:], sys.argv[1:] = sys.argv[1], sys.argv[2:], []
+import runpy
+runpy.run_module(name, run_name="__main__", alter_sys=True)
+"""
 
 
 class Job(t.TypedDict):
@@ -65,6 +74,14 @@ def detach(work_dir: Path, job: Job) -> None:
         os.dup2(writer, stream)
     os.close(reader)
     os.close(writer)
+
+
+def run_in_new_process(arguments: dict[str, object]) -> t.NoReturn:
+    """Run the calling module again with these arguments, and exit when it ends."""
+    spec = t.cast("ModuleSpec", sys.modules["__main__"].__spec__)
+    command = [sys.executable, "-c", _RUN_MODULE, spec.name, *sys.path]
+    request = json.dumps({"ANSIBLE_MODULE_ARGS": arguments})
+    sys.exit(subprocess.run(command, input=request, text=True, check=False).returncode)
 
 
 def _take_lease(work_dir: Path, job: Job) -> None:

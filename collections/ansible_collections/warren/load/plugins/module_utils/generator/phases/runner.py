@@ -11,6 +11,7 @@ import contextlib
 import dataclasses
 import json
 import os
+import sys
 import traceback
 import typing as t
 from pathlib import Path
@@ -280,6 +281,10 @@ def run_phase(
     try:
         if params["_job"]:
             job.detach(work_dir, params["_job"])
+            if sys.platform == "darwin":  # its resolver can crash a process that has only forked
+                arguments = module.params | {"_job": None}
+                arguments = {"call": dispatcher.call, "arguments": arguments} if dispatcher else arguments
+                job.run_in_new_process(arguments | {"_ansible_check_mode": module.check_mode})
         for folder in (run_dir, work_dir):
             state_folder.make(str(folder.absolute()))
     except state_folder.StateFolderError as error:
