@@ -6,11 +6,13 @@
 from __future__ import annotations
 
 import contextlib
+import fcntl
 import json
 import os
 import signal
 import subprocess
 import sys
+import tempfile
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -181,6 +183,14 @@ def sandbox(tmp_path: Path) -> Iterator[Sandbox]:
     """A sandbox of the test's own, which is not up."""
     with new_sandbox(tmp_path) as made:
         yield made
+
+
+@pytest.fixture
+def roots_sandbox() -> Iterator[None]:
+    """One scorecard at a time with root's default state folder, whose path names the cgroups even in a namespace."""
+    with (Path(tempfile.gettempdir()) / "warren-load-tests-roots-sandbox.lock").open("w") as file:
+        fcntl.flock(file, fcntl.LOCK_EX)
+        yield
 
 
 @pytest.fixture(autouse=True, scope="module")

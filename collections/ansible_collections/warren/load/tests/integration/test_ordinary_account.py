@@ -111,6 +111,7 @@ def test_an_installation_outside_the_checkout(user):
     assert_all_is_the_users(user)
 
 
+@pytest.mark.usefixtures("roots_sandbox")
 def test_the_script_for_any_other_ci(user):
     """As on GitLab, root has made the checkout, and everybody can write to it."""
     user.run("sudo chown -Rh 0:0 .; sudo chmod -R a+rwX .; git config --global safe.directory '*'")

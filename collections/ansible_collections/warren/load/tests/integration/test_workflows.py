@@ -139,6 +139,7 @@ def comparison(act):
     return summary["green"], [len(runs) for runs in summary["runs"].values()]
 
 
+@pytest.mark.usefixtures("roots_sandbox")
 def test_a_pull_request_is_compared_with_the_first_parent_of_its_merge(act):
     act("pull-request.yml", "pull_request", {"pull_request": {"number": 1, "base": {"sha": "accepted"}}})
     assert built(act) == ["parent", "merge"]
