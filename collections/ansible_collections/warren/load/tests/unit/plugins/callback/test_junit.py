@@ -182,7 +182,9 @@ def test_objectives_and_phases_become_cases(playing, monkeypatch, tmp_path):
     playing.callback.v2_runner_on_ok(result("warren.load.judge", JUDGED))
     reported = {**learnt, "verdict": "fail", "green": False, "summary": "fail: B"}
     playing.callback.v2_runner_on_ok(result("warren.load.report", reported))
-    playing.callback.v2_runner_on_failed(result("ansible.builtin.fail", {"msg": "fail: B"}, name="Check the verdict"))
+    checked = result("warren.load._call", {"msg": "fail: B"}, name="Check the verdict")
+    checked.task.args = {"call": "_fail"}
+    playing.callback.v2_runner_on_failed(checked)
     playing.end(failures=1)
     expected = {
         PLAYBOOK: "passed",
