@@ -52,10 +52,11 @@ def files(folder: Path) -> set[str]:
     return {name for name in found if not name.endswith((".guard", "pin", state_folder.MARKER))}
 
 
-def refused(sandbox: Sandbox, playbook: str = "load-small", *arguments: str, **how: Any) -> list[str]:
+def refused(sandbox: Sandbox, playbook: str = "load-small", *arguments: str, late: bool = False, **how: Any):
     """Runs a playbook that must end with exit code 2, and leave every process and file as they were.
 
     The lines of the first failure. A report for CI (junit.xml) is written all the same, but no folder for the run.
+    A ``late`` refusal comes after the generator has been set up, which keeps its tree of code.
     """
     processes, state = sandbox.processes(), files(sandbox.state)
     done = sandbox.play_unattended(playbook, *arguments, **how)
@@ -63,7 +64,7 @@ def refused(sandbox: Sandbox, playbook: str = "load-small", *arguments: str, **h
     assert "Traceback" not in done.stdout
     assert "is undefined" not in done.stdout
     assert sandbox.processes() == processes
-    assert files(sandbox.state) == state
+    assert {name for name in files(sandbox.state) if not (late and name.startswith(".code/"))} == state
     if sandbox.results.is_dir():
         assert {path.name for path in sandbox.results.iterdir()} <= {"junit.xml"}
     lines = done.stdout[done.stdout.index("FAILED ") :].splitlines()[1:]
@@ -141,7 +142,7 @@ def test_a_cluster_without_its_managers(sandbox: Sandbox) -> None:
 @pytest.mark.long
 def test_a_generator_that_lacks_its_libraries_and_has_no_way_to_them(sandbox: Sandbox) -> None:
     nowhere = {"PIP_NO_INDEX": "1", "PIP_FIND_LINKS": "", "PIP_CONFIG_FILE": "/dev/null", "PIP_EXTRA_INDEX_URL": ""}
-    (told,) = refused(sandbox, generator_requirements=["a-library-that-nobody-has"], environment=nowhere)
+    (told,) = refused(sandbox, generator_requirements=["a-library-that-nobody-has"], environment=nowhere, late=True)
     assert told.startswith("There is no wheel of a-library-that-nobody-has for Python ")
     assert told.endswith("and name the folder in warren_load_wheels.")
 
@@ -248,7 +249,7 @@ def test_everything_that_is_wrong_with_a_cluster_at_once(secure: World, stranger
     inventory.write_text(json.dumps(listed), encoding="utf-8")
     with secure.service(1) as service:
         before = services(secure)
-        missing, other, foreign = refused(sandbox, inventory=inventory)
+        missing, other, foreign = refused(sandbox, inventory=inventory, late=True)
         assert services(secure) == before
     assert missing == (
         "Only 2 of the 3 requested workers are ready (node-3 is missing): start the others, take them out of the "
@@ -298,7 +299,7 @@ def test_no_leader(plain: World) -> None:
 @pytest.mark.long
 def test_nobody_answers(sandbox: Sandbox) -> None:
     """Only an address is known."""
-    (said,) = refused(sandbox, inventory="static", warren_load_endpoint="127.0.0.1:1")
+    (said,) = refused(sandbox, inventory="static", warren_load_endpoint="127.0.0.1:1", late=True)
     assert said.startswith("No manager can be reached: nothing answers at 127.0.0.1:1 (Connection refused)")
     assert "firewall" in said
     assert "start the cluster" not in said
@@ -327,7 +328,7 @@ def test_nobody_answers_of_an_inventory(sandbox: Sandbox, own: dict[str, Any], r
     inventory = sandbox.folder / "hosts.json"
     hosts = {"manager-9": {"warren_load_api_address": "127.0.0.1:1", **own}}
     inventory.write_text(json.dumps({"all": {"children": {"managers": {"hosts": hosts}}}}), encoding="utf-8")
-    (told,) = refused(sandbox, inventory=inventory)
+    (told,) = refused(sandbox, inventory=inventory, late=True)
     assert remedy in told
 
 
