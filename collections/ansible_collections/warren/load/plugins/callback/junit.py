@@ -482,7 +482,7 @@ def _action_and_phase(result: CallbackTaskResult) -> tuple[str, str | None]:
     name = action.removeprefix("warren.load.")
     if name == action:
         return action, None
-    name = task.args["call"] if name == "_call" else name
+    name = task.args.get("call", name) if name == "_call" else name
     return name, PHASE_OF.get(name)
 
 
