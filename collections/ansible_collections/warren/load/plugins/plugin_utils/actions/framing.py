@@ -102,7 +102,8 @@ class FramedAction(LaunchingAction):
 
     def _low_level_execute_command(self, cmd: str, sudoable: bool = True, **options: t.Any) -> Reply:
         frame, execute = OutputFrame(), super()._low_level_execute_command
-        cmd = self.named(cmd, options.get("in_data"))
+        if sudoable:  # an upload is not, and may have a module as its input too
+            cmd = self.named(cmd, options.get("in_data"))
         with shell_executable(self) as default:
             executable = options.pop("executable", None) or default
             if sudoable and self._connection.become:
