@@ -32,6 +32,7 @@
       check_mode: true
       vars:
         cluster_locking: {state: present, run_id: cluster-down, refuse: false}
+      when: cluster_settings.lock_host != ''  # otherwise that file would end the role before the question
 
 - name: Ask for confirmation
   ansible.builtin.include_tasks: confirmed.yml
