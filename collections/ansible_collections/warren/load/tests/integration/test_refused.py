@@ -29,6 +29,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import Warr
 from ansible_collections.warren.load.plugins.module_utils.generator.phases import preflight
 from ansible_collections.warren.load.plugins.module_utils.generator.phases.runner import connect, error_message
 from ansible_collections.warren.load.plugins.module_utils.node.state import lock, state_folder
+from ansible_collections.warren.load.tests.support import netns
 from ansible_collections.warren.load.tests.support.worlds import Program, World, real, simulator
 
 from .conftest import Sandbox
@@ -142,9 +143,12 @@ def test_a_cluster_without_its_managers(sandbox: Sandbox) -> None:
 @pytest.mark.long
 def test_a_generator_that_lacks_its_libraries_and_has_no_way_to_them(sandbox: Sandbox) -> None:
     nowhere = {"PIP_NO_INDEX": "1", "PIP_FIND_LINKS": "", "PIP_CONFIG_FILE": "/dev/null", "PIP_EXTRA_INDEX_URL": ""}
-    (told,) = refused(sandbox, generator_requirements=["a-library-that-nobody-has"], environment=nowhere, late=True)
+    told, command = refused(
+        sandbox, generator_requirements=["a-library-that-nobody-has"], environment=nowhere, late=True
+    )
     assert told.startswith("There is no wheel of a-library-that-nobody-has for Python ")
-    assert told.endswith("and name the folder in warren_load_wheels.")
+    assert told.endswith("and name the folder in warren_load_wheels, or install them for Ansible's Python:")
+    assert command.endswith("python -m pip install a-library-that-nobody-has")
 
 
 def test_a_cluster_that_somebody_tests(sandbox: Sandbox) -> None:
@@ -310,10 +314,11 @@ def test_nobody_answers(sandbox: Sandbox) -> None:
     ("own", "remedy"),
     [
         (
-            {"ansible_connection": "local", "ansible_python_interpreter": sys.executable},
+            {"ansible_connection": "local", "ansible_python_interpreter": "{{ inventory_dir }}/python"},
             "No manager process runs for manager-9: start it with warren cluster init, or with the playbook "
             "cluster-up and warren_load_binary (",
         ),
+        ({"ansible_connection": "local", "ansible_python_interpreter": "/missing"}, "No manager can be reached"),
         (
             {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1},
             "Ansible cannot log in to manager-9 either: start the machine (for a Lima VM, run limactl start "
@@ -325,6 +330,11 @@ def test_nobody_answers_of_an_inventory(sandbox: Sandbox, own: dict[str, Any], r
     """What the guide calls 'Warren manager process not running' and 'Manager VM not running'."""
     if own["ansible_connection"] == "ssh" and not shutil.which("ssh"):
         pytest.skip("there is no ssh here")
+    if own["ansible_connection"] == "local" and not netns.usable():
+        pytest.skip("needs root on Linux, and namespaces")
+    python = sandbox.folder / "python"  # it does not see the managers of other tests
+    python.write_text(f'#!/bin/sh\nexec unshare -pf --mount-proc {sys.executable} "$@"\n', encoding="utf-8")
+    python.chmod(0o755)
     inventory = sandbox.folder / "hosts.json"
     hosts = {"manager-9": {"warren_load_api_address": "127.0.0.1:1", **own}}
     inventory.write_text(json.dumps({"all": {"children": {"managers": {"hosts": hosts}}}}), encoding="utf-8")

@@ -160,7 +160,7 @@ def missing_manager_cause(hosts: list[HostReport]) -> str:
             f"Ansible cannot log in to {truncate_list(unreachable)} either: start the machine (for a Lima VM, run "
             f"limactl start {unreachable[0]}), or correct its ansible_host."
         )
-    if absent := [name for host in hosts if host["host"].get("kind") != "worker" for name in host.get("absent", {})]:
+    if absent := [name for host in hosts for name in host.get("absent", {}) if host["host"].get("kind") != "worker"]:
         return (
             f"No manager process runs for {truncate_list(absent)}: start it with warren cluster init, or with the "
             "playbook cluster-up and warren_load_binary (without a binary, cluster-up starts the sandbox)."
