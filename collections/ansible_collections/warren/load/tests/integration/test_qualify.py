@@ -124,7 +124,7 @@ def test_a_cleanup_removes_the_parts_only_once_they_are_killed(place):
         place.kill_all()
     play.wait()
     place.run("cleanup")
-    assert list(place.state.iterdir()) == []
+    assert [folder.name for folder in place.state.iterdir()] == [".code"]
     assert (place.results / "latest-qualify/series.json").exists()
 
 
@@ -142,7 +142,7 @@ def test_parts_in_flight_leave_nothing_and_can_be_resumed(place, number):
     play.until(are_in_flight, "three parts after the load")
     assert play.strike(number) != 0
     place.wait_until_gone()
-    assert [folder.name for folder in place.state.iterdir()] == ["sandbox"]
+    assert sorted(folder.name for folder in place.state.iterdir()) == [".code", "sandbox"]
 
     play = place.start("qualify", warren_load_clock_factor=3, resume="latest")
     assert play.wait() == 0, play.output
