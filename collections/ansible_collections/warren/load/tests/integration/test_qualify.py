@@ -9,6 +9,7 @@ import contextlib
 import json
 import os
 import signal
+from pathlib import Path
 
 import pytest
 
@@ -78,7 +79,10 @@ def test_a_reproducer_answers_on_a_real_warren(place, tmp_path, defect):
     if obstacle := sandbox_network.machine_obstacle():
         pytest.skip(f"real containers need {obstacle.need}")
     networks = tmp_path / "networks"
-    play = place.start("qualify", part=defect, warren_load_binary=WARREN, warren_load_netns_directory=str(networks))
+    settings = {"part": defect, "warren_load_binary": WARREN, "warren_load_netns_directory": str(networks)}
+    if defect == "register-crash":  # the usual file disables process-stability, whose miss explains the failed cleanup
+        settings["warren_load_objectives_file"] = str(Path(__file__).with_name("counts.yml"))
+    play = place.start("qualify", **settings)
     code = play.wait(within=1200)
     if f"part names {defect}, which cannot run" in play.output:
         pytest.skip(f"WARREN_BINARY cannot test {defect}")
