@@ -81,7 +81,7 @@ def run_in_new_process(arguments: dict[str, object]) -> t.NoReturn:
     spec = t.cast("ModuleSpec", sys.modules["__main__"].__spec__)
     command = [sys.executable, "-c", _RUN_MODULE, spec.name, *sys.path]
     request = json.dumps({"ANSIBLE_MODULE_ARGS": arguments})
-    sys.exit(subprocess.run(command, input=request, text=True, check=False).returncode)
+    raise SystemExit(subprocess.run(command, input=request, text=True, check=False).returncode)
 
 
 def _take_lease(work_dir: Path, job: Job) -> None:
