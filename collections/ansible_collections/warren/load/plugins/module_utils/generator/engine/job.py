@@ -81,7 +81,9 @@ def run_in_new_process(arguments: dict[str, object]) -> t.NoReturn:
     spec = t.cast("ModuleSpec", sys.modules["__main__"].__spec__)
     command = [sys.executable, "-c", _RUN_MODULE, spec.name, *sys.path]
     request = json.dumps({"ANSIBLE_MODULE_ARGS": arguments})
-    raise SystemExit(subprocess.run(command, input=request, text=True, check=False).returncode)
+    # AnsibleModule.run_command would keep the output, which the supervisor reads.
+    done = subprocess.run(command, input=request, text=True, check=False)  # pylint: disable=ansible-bad-function
+    raise SystemExit(done.returncode)
 
 
 def _take_lease(work_dir: Path, job: Job) -> None:
