@@ -73,7 +73,7 @@ from ..module_utils.files import write_whole
 from ..module_utils.records import shapes
 from ..module_utils.records.measurements.start import StartCrashRow
 from ..module_utils.text import untrusted
-from ..plugin_utils.actions.delegation import host_of
+from ..plugin_utils.actions.delegation import action_of, host_of
 from ..plugin_utils.ansible_glue import ansible_compat, shell
 from ..plugin_utils.ansible_glue.ansible_compat import (
     AggregateStats,
@@ -477,13 +477,9 @@ def _has_plan(blocks: t.Iterable[Block]) -> bool:
 
 def _action_and_phase(result: CallbackTaskResult) -> tuple[str, str | None]:
     """Return a result's action name, without the `warren.load.` prefix, and its phase (None if it has none)."""
-    task = result.task
-    action = str(getattr(task, "resolved_action", None) or task.action)
+    action = action_of(result.task)
     name = action.removeprefix("warren.load.")
-    if name == action:
-        return action, None
-    name = task.args.get("call", name) if name == "_call" else name
-    return name, PHASE_OF.get(name)
+    return name, None if name == action else PHASE_OF.get(name)
 
 
 def _run_from_arguments(result: CallbackTaskResult) -> dict[str, str]:

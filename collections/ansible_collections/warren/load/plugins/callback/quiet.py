@@ -81,7 +81,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.callback.default import CallbackModule as Default
 
 from ..module_utils.text import untrusted
-from ..plugin_utils.actions.delegation import host_of
+from ..plugin_utils.actions.delegation import action_of, host_of
 from ..plugin_utils.actions.folded_output import MAX_LISTED_HOSTS, Groups, folded_stats
 from ..plugin_utils.actions.live_lines import Board
 from ..plugin_utils.actions.lost_output import discarding_on_error
@@ -146,7 +146,7 @@ HIDDEN_RESULT_KEYS = (
 
 
 def _calls(task: Task, name: str) -> bool:
-    return task.action == "warren.load._call" and task.args.get("call") == name
+    return action_of(task) == f"warren.load.{name}"
 
 
 def _shows_progress(task: Task) -> bool:

@@ -2,11 +2,17 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Format the host name of a task result, for callback plugins."""
+"""Tell callback plugins what a task ran, and where."""
 
 from __future__ import annotations
 
-from ..ansible_glue.ansible_compat import CallbackTaskResult
+from ..ansible_glue.ansible_compat import CallbackTaskResult, Task
+
+
+def action_of(task: Task) -> str:
+    """Return the full name of a task's action, or for `_call` that of the module which it calls."""
+    action = str(getattr(task, "resolved_action", None) or task.action)
+    return f"warren.load.{task.args.get('call')}" if action == "warren.load._call" else action
 
 
 def host_of(result: CallbackTaskResult) -> str:
