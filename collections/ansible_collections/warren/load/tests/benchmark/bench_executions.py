@@ -19,7 +19,7 @@ from ansible_collections.warren.load.tests.benchmark.goals import holds
 from ansible_collections.warren.load.tests.benchmark.playbooks import SHORT_RUN, run
 from ansible_collections.warren.load.tests.support import executions
 
-LIMITS = {"small": (17, 80), "medium": (23, 113)}  # modules and tasks
+LIMITS = {"small": (17, 55), "medium": (23, 93)}  # modules and tasks
 CALLBACKS = Path(__file__).parents[1] / "support/callbacks"
 
 
