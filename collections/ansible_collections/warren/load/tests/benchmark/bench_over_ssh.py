@@ -125,7 +125,7 @@ def main() -> int:
         print("skipped: this needs root, Linux, containerd and WARREN_BINARY")
         return NOT_AT_HAND
     print(machine(), flush=True)
-    link = slow_link.SlowLink()  # before the meter, which leaves it out
+    link = slow_link.SlowLink()
     meter = CpuMeter()
     try:
         with (
