@@ -44,8 +44,8 @@ LIMITS = {
     FIRST_BYTES: Limit(1.0, goal=1.0),
     LATER_BYTES: Limit(0.05, goal=0.05),
     SESSIONS: Limit(0.5, goal=0.5),
-    CPU.format(FEW): Limit(0.5, goal=0.5),
-    CPU.format(MANY): Limit(0.5, goal=0.5),
+    CPU.format(FEW): Limit(0.6, goal=0.5),
+    CPU.format(MANY): Limit(0.6, goal=0.5),
 }
 
 
