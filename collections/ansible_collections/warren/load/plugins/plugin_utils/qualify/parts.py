@@ -80,6 +80,7 @@ GLOBAL_WORKERS, GLOBAL_DEADLINE = 40, 120
 QUORUM_MANAGERS = 3
 SET_UP_SECONDS = (15.0, 50.0)  # to start a cluster, write the reports and remove it
 START_SECONDS = (8.0, 25.0)  # of those, until the load begins
+REAL_WORKER_SECONDS = 40.0  # for the failed starts and the purge, which a hollow worker is spared
 MAX_AT_ONCE = 7  # parts side by side. Once their load has begun, they mostly wait for Warren's timers
 # The parts that get the machine to themselves: the load is timed, an election is sensitive to a busy CPU, and the
 # writes before the restart use all of it.
@@ -404,7 +405,9 @@ class Planner:
             raise ResultsError(errors[0])
         managers, workers = len(run.settings["manager_hosts"]), run.workers.hollow + run.workers.real
         low, high = Plan(run.schedule, "", managers, workers, "", {}, ()).durations()["total"]
-        seconds = low + SET_UP_SECONDS[0], high + SET_UP_SECONDS[1]
+        # The sandbox's real worker joins the inventory only when the part runs, so that plan is a hollow worker's.
+        more = REAL_WORKER_SECONDS if name == WORKER else 0.0
+        seconds = low + more + SET_UP_SECONDS[0], high + more + SET_UP_SECONDS[1]
         return Part(name, _describe(name, run.settings, obstacles), variables, seconds, tuple(tests))
 
     def _variables_for(self, settings: Mapping[str, object]) -> dict[str, object]:

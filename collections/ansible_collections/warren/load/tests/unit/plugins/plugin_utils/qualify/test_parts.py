@@ -172,6 +172,11 @@ def test_only_the_part_worker_has_a_real_worker_and_it_runs_our_image(plan):
     assert "worker" in parts.can_overlap(found, names(found))
 
 
+def test_the_part_worker_starts_before_the_shorter_faults(plan):
+    found = plan()
+    assert parts.can_overlap(found, names(found))[:2] == ["services", "worker"]
+
+
 def test_a_machine_without_runc_is_refused_with_the_command_for_the_rest(plan, monkeypatch):
     monkeypatch.setattr(sandbox_network, "machine_obstacle", lambda: NO_RUNC)
     text, command = refusal(plan, "hybrid").split(":\n")
