@@ -18,11 +18,12 @@ from ....module_utils.judge.blame import NO_CONTAINERS
 from ....module_utils.node.system import namespaces
 from ....module_utils.records.audit import BedFailure, StepAudit
 from ....module_utils.records.step import StepRecord
+from ...ansible_glue.shell import split_error
 from ...paths import COLLECTION
 from ...report.wording import sentence
 from ...settings.cluster_facts import SLEEP_IMAGE
 from ..run import Run
-from ..stage_host import StageError, StageHost
+from ..stage_host import StageError, StageHost, require_success
 from ..state import Result, Trial
 
 PULL_TIMEOUT = 60.0
@@ -49,6 +50,8 @@ def start(run: Run, host: StageHost) -> None:
     if not result.get("failed"):
         run.state.container_trials[run.host] = Trial(error=None, obstacle=None)
         return
+    if result.get("unreached"):
+        require_success(result)
     error = str(result.get("msg"))
     obstacle = _NO_SLEEP if result.get("_ended") else _privilege_obstacle(error) or _runtime_obstacle(error)
     run.state.container_trials[run.host] = Trial(error=error, obstacle=obstacle)
@@ -97,5 +100,5 @@ def record(run: Run) -> StepRecord:
     error = next(filter(None, errors), None)
     if error is None or run.state.plan:
         return StepRecord()
-    failure = BedFailure(kind=NO_CONTAINERS, failure=f"{_FAILURE}: {error.rstrip('.')}", remedy="")
+    failure = BedFailure(kind=NO_CONTAINERS, failure=f"{_FAILURE}: {split_error(error)[0].rstrip('.')}", remedy="")
     return StepRecord(audit=StepAudit(test_bed=failure))

@@ -115,6 +115,18 @@ def test_only_a_known_obstacle_excuses_a_failed_trial(sandbox, monkeypatch, erro
     assert (passed, bool(known), error in bed_failure) == (False, bool(obstacle), not obstacle)
 
 
+def test_a_lost_host_keeps_its_command_whole_and_out_of_the_cause(sandbox):
+    command = "ansible-playbook playbooks/cleanup.yml"
+    lost = {"failed": True, "unreached": True, "msg": f"worker-1 is gone. Run cleanup.yml later:\n{command}"}
+    made, host = sandbox({"ansible_failed_result": lost})
+    host.answers["_containers"] = lost
+    with pytest.raises(StageError) as raised:
+        container_trial.start(made, host)
+    assert str(raised.value).endswith(f":\n{command}")
+    worker_hosts.record_missing(made, host)
+    assert trial(made)[2].endswith("worker-1 is gone. Run cleanup.yml later")
+
+
 def test_a_containerd_that_does_not_start_makes_the_run_invalid(sandbox):
     made, host = sandbox({"ansible_failed_result": {"msg": "containerd exited with code 1."}})
     worker_hosts.record_missing(made, host)
