@@ -44,11 +44,12 @@ LIMITS: dict[str, float | Limit] = {
     SMALL_TIME: 1.05,
     OUTSIDE_STEPS: 1.1,
     SCORECARD_CPU: 1.1,
-    SCORECARD_TIME: Limit(1.0, goal=0.85),
+    SCORECARD_TIME: Limit(1.05, goal=0.85),  # the release has no part `features`
     **{f"CPU of {name} on {count} hosts (s)": 1.1 for name in ON_HOSTS for count in HOST_COUNTS},
     MASSIVE_TIME: Limit(0.5, goal=0.5),
 }
-ROUNDS = {"small": 3}  # the cleanup waits for Warren's timers, so single runs differ by 5 s
+# The cleanup waits for Warren's timers, so single runs differ by 5 s. A VM's speed can change by a third between turns.
+ROUNDS = {"small": 3, "hosts": 3}
 STEPS = ("create", "await", "latency")
 HOT_FUNCTION = "ListContainers"
 SLOW_CALL = re.compile(r"^! .* took \d.*", re.MULTILINE)
