@@ -70,8 +70,10 @@ def poll_here(work_dir: str, results_file: str, pid: int | None) -> Poll:
     with contextlib.suppress(OSError):
         Path(work_dir, "lease").touch()
     for _look in range(LOCAL_LOOKS):
-        if not _head(results_file, 1):
-            time.sleep(POLL / LOCAL_LOOKS)
+        with contextlib.suppress(OSError):
+            if os.path.getsize(results_file):
+                break
+        time.sleep(POLL / LOCAL_LOOKS)
     status = _head(f"{work_dir}/status.json", MAX_STATUS_BYTES)
     return _poll_of(status, _head(results_file, untrusted.MAX_REPLY_BYTES).strip(), can_signal(pid) if pid else None)
 
