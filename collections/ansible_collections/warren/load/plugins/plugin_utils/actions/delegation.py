@@ -12,7 +12,7 @@ from ..ansible_glue.ansible_compat import CallbackTaskResult, Task
 def action_of(task: Task) -> str:
     """Return the full name of a task's action, or for `_call` that of the module which it calls."""
     action = str(getattr(task, "resolved_action", None) or task.action)
-    return f"warren.load.{task.args.get('call')}" if action == "warren.load._call" else action
+    return f"warren.load.{task.args.get('call', '_call')}" if action == "warren.load._call" else action
 
 
 def host_of(result: CallbackTaskResult) -> str:
