@@ -44,7 +44,7 @@ LIMITS: dict[str, float | Limit] = {
     SMALL_TIME: 1.05,
     OUTSIDE_STEPS: 1.1,
     SCORECARD_CPU: 1.1,
-    SCORECARD_TIME: Limit(1.05, goal=0.85),  # the release has no part `features`
+    SCORECARD_TIME: Limit(1.0, goal=0.85),
     **{f"CPU of {name} on {count} hosts (s)": 1.1 for name in ON_HOSTS for count in HOST_COUNTS},
     MASSIVE_TIME: Limit(0.5, goal=0.5),
 }

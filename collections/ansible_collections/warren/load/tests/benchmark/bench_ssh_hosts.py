@@ -24,9 +24,8 @@ from ansible_collections.warren.load.tests.benchmark.playbooks import SHORT_RUN
 from ansible_collections.warren.load.tests.support import executions, ssh_hosts
 
 HOSTS = {"manager-1": "managers", "worker-1": "workers"}
-# In the order in which they run: the most module starts on each of HOSTS. On a new host, two starts only find that it
-# has no tree yet.
-LIMITS = {"cluster-up": (11, 6), "load-small": (10, 3), "cluster-down": (4, 1)}
+# In the order in which they run: the most module starts on each of HOSTS.
+LIMITS = {"cluster-up": (8, 5), "load-small": (10, 3), "cluster-down": (4, 1)}
 
 
 def count(hosts: ssh_hosts.SshHosts, playbook: str) -> bool:
